@@ -1,6 +1,7 @@
 //! Tests that each command works through its button, its menu entry and its shortcut, or through
 //! the search dialog.
 
+use app_logic::commands::CHANGE_VOTERS;
 use frames::{
     ProcessStatus,
     action::{Action, Identity},
@@ -312,7 +313,7 @@ async fn peer_can_be_added_and_removed() {
 #[wasm_bindgen_test]
 async fn voter_change_pauses_in_joint_consensus() {
     let (mut page, leader, removed) = mount_cluster().await;
-    page.run_from_search(app_logic::commands::CHANGE_VOTERS.id, "").await;
+    page.run_from_search(CHANGE_VOTERS.id, "").await;
     for id in [removed, SPARE_STORE] {
         page.press(&id.get().to_string()).await;
     }

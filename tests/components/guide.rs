@@ -1,6 +1,6 @@
 //! Tests of the first minute of a visit: the guide, a new cluster, and the event list.
 
-use app_logic::Effect;
+use app_logic::{Effect, features::guide::GuideMsg};
 use frames::action::Action;
 use protocol::{Goal, ReplayJob, ToConductor};
 use wasm_bindgen_test::wasm_bindgen_test;
@@ -29,7 +29,7 @@ async fn steps_tick_off_until_the_guide_is_finished() {
         page.click(&by(&format!("guide-{step}"))).await;
         page.run_ms(5_000).await;
     }
-    page.dispatch(app_logic::features::guide::GuideMsg::Stepped).await;
+    page.dispatch(GuideMsg::Stepped).await;
     assert!(page.has_element(&by("guide-finished")));
 
     page.click(&by("guide-dismiss")).await;

@@ -1,6 +1,5 @@
 //! Tests of the automatic read and write workload.
 
-use app_logic::features::inspector::{InspectorMsg, Section};
 use frames::{action::Action, workload::Workload};
 use wasm_bindgen_test::wasm_bindgen_test;
 

@@ -2,6 +2,7 @@
 //! challenge.
 
 use anyhow::{Result, ensure};
+use app_logic::commands::CHANGE_VOTERS;
 use frames::action::Action;
 use serde_json::Value;
 use tests::harness::{Options, Page, TIMEOUT, by, run_parallel, until};
@@ -34,7 +35,7 @@ async fn paused_joint_consensus_survives_reloads() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("&replicas=3").await?;
         page.put("kept", "1").await?;
-        crate::rows::run_from_search(&page, app_logic::commands::CHANGE_VOTERS.id).await?;
+        crate::rows::run_from_search(&page, CHANGE_VOTERS.id).await?;
         page.find(&by("voters-apply")).await?;
         press(&page, "1245\u{e007}").await?;
         page.find(&by("joint")).await?;

@@ -1,14 +1,10 @@
 //! Tests of *Step by step*, and of continuing a run on real disks.
 
-use anyhow::{Context as _, Result, ensure};
-use frames::{Frame, ProcessStatus};
+use anyhow::{Result, ensure};
+use frames::ProcessStatus;
 use tests::harness::{Database, Page, TIMEOUT, audit_page, by, run_parallel, until, wait_for_text};
-use types::store::Command;
 
-use crate::{
-    chromium::lessons::wait_for_lesson_step,
-    rows::{press, select_store},
-};
+use crate::{chromium::lessons::wait_for_lesson_step, rows::press};
 
 /// Waits until the page has moved to a cluster with real disks, and returns that cluster's name.
 async fn wait_for_real_cluster(page: &Page) -> Result<String> {

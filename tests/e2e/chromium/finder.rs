@@ -3,8 +3,6 @@
 use anyhow::{Result, ensure};
 use tests::harness::{Hosting, by, run_parallel};
 
-use crate::rows::press;
-
 #[tokio::test]
 async fn bug_quiz_accepts_only_correct_cause() -> Result<()> {
     run_parallel(|fixture| async move {

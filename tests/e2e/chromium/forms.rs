@@ -8,18 +8,6 @@ use crate::rows::{MULTI_REGION, press, wait_for_leader};
 /// WebDriver code of the Enter key.
 const ENTER: &str = "\u{e007}";
 
-/// Selects an option in a dropdown, like a user.
-pub(crate) async fn select_option(page: &Page, list: &Selector, value: &str) -> Result<()> {
-    page.expand(list).await?;
-    let script = "const list = document.querySelector(arguments[0]);
-        list.value = arguments[1];
-        list.dispatchEvent(new Event('change', { bubbles: true }));
-        return true;";
-    let args = [list.to_string().into(), value.into()];
-    let _: bool = page.eval(script, &args).await?;
-    Ok(())
-}
-
 /// The keystrokes are sent without a delay, so they may arrive before the form's input has the
 /// focus.
 #[tokio::test]

@@ -9,22 +9,18 @@ use frames::{
     until::{Until, UntilEvent},
 };
 use protocol::Run;
-use tests::harness::{Page, TIMEOUT, by, run_parallel, until, wait_for_text};
-use types::{
-    id::StoreId,
-    raft::{LogIndex, Role},
-    scheduler::OperatorRequest,
-    store::Command,
-};
+use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
+use types::{id::StoreId, scheduler::OperatorRequest, store::Command};
 
 use crate::{
-    chromium::forms::select_option,
     clusters::{LONG_TIMEOUTS, elect_leader, wait_until_saved},
     rows::{SPLIT_KEY, press, select_store},
 };
 
 /// WebDriver code of the End key.
 const END_KEY: &str = "\u{e010}";
+/// WebDriver code of the left arrow key.
+const LEFT_KEY: &str = "\u{e012}";
 /// The contents of the stage, the log and the inspector, and the run hash.
 type ViewState = BTreeMap<String, String>;
 
@@ -67,24 +63,20 @@ async fn step_forward(page: &Page) -> Result<()> {
 }
 
 /// Commits a write, pauses, and steps through `count` events, injecting `fault` halfway. Returns
-/// the log index of the write and the view state at each step.
+/// the view state at each step.
 async fn record_view_states(
     page: &Page,
     watched: StoreId,
     count: usize,
     fault: Option<Action>,
-) -> Result<(LogIndex, Vec<ViewState>)> {
+) -> Result<Vec<ViewState>> {
     let frame = page.pause().await?;
-    let highest = frame.stores.iter().map(|store| store.commit).max();
-    let index = highest.context("no stores")?.next();
-    let until_committed =
-        Until { region: Some(frame.region.id), ..UntilEvent::Index(index).anywhere() };
+    let start = frame.event;
+    let until_committed = Until { region: Some(frame.region.id), ..UntilEvent::Commit.anywhere() };
     page.submit(Command::put("key", "1"), None).await?;
     page.control_playback(Run::Until(until_committed)).await?;
-    let paused_event = |frame: &Frame| {
-        let is_reached = frame.stores.iter().any(|store| store.commit >= index);
-        (is_reached && !frame.pace.running).then_some(frame.event)
-    };
+    let paused_event =
+        |frame: &Frame| (frame.event > start && !frame.pace.running).then_some(frame.event);
     let mut event = page.wait_for_frame("the write is committed", paused_event).await?;
     let mut moments = Vec::new();
     for step_index in 0..count {
@@ -117,7 +109,7 @@ async fn record_view_states(
         });
         moments.push(caught_up.await?);
     }
-    Ok((index, moments))
+    Ok(moments)
 }
 
 /// Waits until the page's view state equals `expected`.
@@ -191,18 +183,31 @@ async fn compare_replay_with_live(count: usize) -> Result<()> {
     .await
 }
 
+async fn shown_event(page: &Page) -> Result<u64> {
+    Ok(read_view_state(page).await?["event"].parse()?)
+}
+
+/// Moves the scrubber to just before `event`, and steps forward from there.
+async fn rewind_to(page: &Page, event: u64) -> Result<()> {
+    while shown_event(page).await? > event {
+        page.find(&by("scrubber")).await?.send_keys(LEFT_KEY).await?;
+        page.wait_for_data(&by("past"), "moving", "false").await?;
+    }
+    let mut shown = shown_event(page).await?;
+    while shown < event {
+        step_forward(page).await?;
+        let next = || async { Ok(Some(shown_event(page).await?).filter(|next| *next != shown)) };
+        shown = until("the next event is shown", TIMEOUT, next).await?;
+    }
+    Ok(())
+}
+
 /// Rewinds to each recorded view state and checks that the page matches it, then returns to the
 /// present.
-async fn check_replayed_view_states(
-    page: &Page,
-    phases: &[(LogIndex, Vec<ViewState>)],
-) -> Result<()> {
+async fn check_replayed_view_states(page: &Page, phases: &[Vec<ViewState>]) -> Result<()> {
     let present = page.frame().await?.event.to_string();
-    for (index, moments) in phases.iter().rev() {
-        open_until_menu(page).await?;
-        select_option(page, &by("until-event"), "until-event-index").await?;
-        page.fill(&by("until-number"), &index.to_string()).await?;
-        page.click(&by("until-last")).await?;
+    for moments in phases.iter().rev() {
+        rewind_to(page, moments[0]["event"].parse()?).await?;
         wait_for_view_state(page, &moments[0]).await?;
         for moment in &moments[1..] {
             step_forward(page).await?;
@@ -210,7 +215,7 @@ async fn check_replayed_view_states(
         }
     }
     // Stepping backward must show the same view states in reverse order.
-    for moment in phases[0].1.iter().rev().skip(1) {
+    for moment in phases[0].iter().rev().skip(1) {
         press(page, ",").await?;
         wait_for_view_state(page, moment).await?;
     }
@@ -334,14 +339,6 @@ async fn figure_opens_at_first_stage_and_steps_to_last() -> Result<()> {
         page.wait_for_data(&last, "term", "5").await?;
         page.click(&by("home")).await?;
         page.put("key", "1").await
-    })
-    .await
-}
-
-/// Waits until the cluster has run on from the frame `paused` and has paused again.
-async fn wait_for_next_pause(page: &Page, paused: &Frame) -> Result<Frame> {
-    page.wait_for_frame("the cluster pauses again", |frame| {
-        (frame.now > paused.now && !frame.pace.running).then(|| frame.clone())
     })
     .await
 }

@@ -3,8 +3,6 @@
 use anyhow::{Result, ensure};
 use tests::harness::{by, run_parallel};
 
-use crate::rows::press;
-
 /// Script that lists the symptom finder's JavaScript and WebAssembly files loaded so far.
 const LIST_FINDER_FILES: &str = "return performance.getEntriesByType('resource')
     .map((entry) => entry.name).filter((name) => /teach-worker(_bg)?\\.(js|wasm)/.test(name));";

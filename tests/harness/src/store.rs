@@ -15,6 +15,7 @@ use types::{
     event::EventId,
     id::{ClientId, Cycle, Incarnation, PeerId, RegionId, StoreId},
     io::{BootConfig, Delivered, Envelope, Input, Output, Stop, StoreOptions},
+    raft::Message,
     raft::{AppendResult, LogIndex, MessageBody, Role},
     scheduler::{OperatorStep, ToScheduler},
     settings::Settings,
@@ -610,7 +611,7 @@ impl TestEnv {
             from: peer(from),
             to: peer(to),
             range: None,
-            body: PeerMessage::Raft(types::raft::Message {
+            body: PeerMessage::Raft(Message {
                 from: PeerId::new(from),
                 to: PeerId::new(to),
                 term: types::raft::Term::new(term),
@@ -621,12 +622,12 @@ impl TestEnv {
 }
 
 /// Unwraps the Raft message in a store message.
-pub fn unwrap_raft(message: &StoreMessage) -> &types::raft::Message {
+pub fn unwrap_raft(message: &StoreMessage) -> &Message {
     message.body.raft().expect("expected a Raft message")
 }
 
 /// Like `unwrap_raft`, but returns a mutable reference.
-pub fn unwrap_raft_mut(message: &mut StoreMessage) -> &mut types::raft::Message {
+pub fn unwrap_raft_mut(message: &mut StoreMessage) -> &mut Message {
     match &mut message.body {
         PeerMessage::Raft(inner) => inner,
         other => panic!("{other:?}"),

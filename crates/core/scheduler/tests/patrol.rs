@@ -439,7 +439,7 @@ fn balancer_accounts_for_running_moves() {
 }
 
 #[test]
-fn balancer_ignores_down_store() {
+fn balancer_leaves_regions_with_a_silent_peer_alone() {
     let mut cluster =
         MockLeaders::new(Harness::new(passive_options()), regions_on_three_stores(20));
     cluster.silent = vec![store(3)];
@@ -451,9 +451,7 @@ fn balancer_ignores_down_store() {
     for _ in 0..50 {
         cluster.run_one_second(&[1, 2, 4]);
     }
-    let sizes = store_sizes(&cluster, 4);
-    assert_eq!(sizes[2], 2_000);
-    assert!(sizes[3] >= 1_000, "{sizes:?}");
+    assert_eq!(store_sizes(&cluster, 4), [2_000, 2_000, 2_000, 0]);
 }
 
 fn store_sizes(cluster: &MockLeaders, stores: u64) -> Vec<u64> {

@@ -7,7 +7,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     event::EventId,
+    id::RegionId,
     id::{StoreId, number},
+    raft::Term,
 };
 
 number! {
@@ -68,9 +70,9 @@ pub struct AdminReply {
 /// unapplied command other than those of clients. No earlier request can then change the region.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct LeaderActivity {
-    pub region: crate::id::RegionId,
+    pub region: RegionId,
     /// The peer's term, or `None` if it is busy or does not lead.
-    pub idle_term: Option<crate::raft::Term>,
+    pub idle_term: Option<Term>,
 }
 
 /// Why an administrative request did not complete.

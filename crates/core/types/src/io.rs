@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     admin::AdminReply,
+    admin::LeaderActivity,
     disk::{DiskWrite, Table},
     event::EventId,
     id::{Cycle, Incarnation, RegionId, StoreId},
@@ -137,9 +138,9 @@ pub struct Output {
     pub routes: Vec<RouteReply>,
     pub admin_replies: Vec<AdminReply>,
     /// The leaders on this store that have become idle, or are no longer.
-    pub leader_activity: Vec<crate::admin::LeaderActivity>,
+    pub leader_activity: Vec<LeaderActivity>,
     /// All regions in which the scheduler is carrying out or undoing a user's request.
-    pub busy_regions: Vec<crate::id::RegionId>,
+    pub busy_regions: Vec<RegionId>,
     /// The state changes that the store reports to the checkers and the UI, in the order in which
     /// they occurred.
     pub facts: Vec<Fact>,

@@ -134,8 +134,6 @@ pub struct ReadyReport {
     pub messages_after_persist: Vec<MessageKind>,
 }
 
-impl FactBody {}
-
 /// The cause of a change to a region's range or peers.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum RegionChange {

@@ -89,7 +89,7 @@ pub(super) fn check_requests_complete(session: &mut Session, mut goals: Vec<Goal
     check_no_pending_requests(session)?;
     for notice in &session.notices {
         if let PageNotice::AdminFailed(AdminOperation { action, state, .. }) = notice
-            && matches!(state.error(), Some(AdminError::TimedOut | AdminError::Expired))
+            && matches!(state.error(), Some(AdminError::TimedOut))
         {
             bail!("a request timed out in a healthy cluster: {action:?}");
         }

@@ -1,7 +1,13 @@
 //! Finds Chromium or Chrome, and a ChromeDriver of the same major version.
 
-use std::path::{Path, PathBuf};
 use std::process::Command;
+use std::{
+    fs::File,
+    path::{Path, PathBuf},
+    process::Stdio,
+    time::Duration,
+    time::Instant,
+};
 
 use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
@@ -24,7 +30,7 @@ const CHROMEDRIVER: SystemPackage =
 /// The environment variable that selects the browser.
 const BROWSER_VARIABLE: &str = "CHROMIUM";
 /// How long the browser may take to start.
-const START_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(60);
+const START_TIMEOUT: Duration = Duration::from_secs(60);
 /// The environment variable that selects a driver, which is then used without any check.
 const DRIVER_VARIABLE: &str = "CHROMEDRIVER";
 
@@ -85,14 +91,14 @@ pub(crate) fn check_start(browser: &Path) -> Result<()> {
     let mut command = exec::command(browser);
     command.args(["--headless", "--no-sandbox", "--no-first-run", "--remote-debugging-port=0"]);
     command.arg(format!("--user-data-dir={}", profile.display())).arg("about:blank");
-    command.stdout(std::process::Stdio::null()).stderr(std::fs::File::create(&log)?);
+    command.stdout(Stdio::null()).stderr(File::create(&log)?);
     let mut process =
         command.spawn().with_context(|| format!("cannot start {}", browser.display()))?;
 
-    let started = std::time::Instant::now();
+    let started = Instant::now();
     let has_port = || profile.join("DevToolsActivePort").exists();
     while !has_port() && process.try_wait()?.is_none() && started.elapsed() < START_TIMEOUT {
-        std::thread::sleep(std::time::Duration::from_millis(50));
+        std::thread::sleep(Duration::from_millis(50));
     }
     let is_usable = has_port();
     process.kill()?;

@@ -1,9 +1,9 @@
 //! Forwards the commands that depend on the simulator to `crates/dev/cli`. That crate is built on
 //! demand so that it does not slow down building the page.
 
-use std::ffi::OsString;
 use std::path::PathBuf;
 use std::process::{Command, ExitCode};
+use std::{env::consts::EXE_SUFFIX, ffi::OsString};
 
 use anyhow::{Context, Result, ensure};
 use clap::Args;
@@ -54,6 +54,6 @@ fn cargo_build_command() -> Command {
 }
 
 pub(crate) fn binary_path(name: &str) -> PathBuf {
-    let name = format!("{name}{}", std::env::consts::EXE_SUFFIX);
+    let name = format!("{name}{EXE_SUFFIX}");
     exec::target_dir().join("debug").join(name)
 }

@@ -1,12 +1,12 @@
 //! Helpers for running subprocesses and logging their output.
 
-use std::collections::VecDeque;
 use std::ffi::{OsStr, OsString};
 use std::fs::File;
 use std::io::{BufRead, BufReader, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
+use std::{collections::VecDeque, sync::LazyLock};
 
 use anyhow::{Context, Result, bail, ensure};
 
@@ -29,7 +29,7 @@ pub(crate) fn root() -> PathBuf {
 
 /// Returns Cargo's target directory. Only Cargo knows all the places that can configure it.
 pub(crate) fn target_dir() -> PathBuf {
-    static CONFIGURED: std::sync::LazyLock<Option<PathBuf>> = std::sync::LazyLock::new(|| {
+    static CONFIGURED: LazyLock<Option<PathBuf>> = LazyLock::new(|| {
         let output = run(cargo().args(["metadata", "--no-deps", "--format-version", "1"])).ok()?;
         let metadata: serde_json::Value = serde_json::from_slice(&output).ok()?;
         Some(metadata["target_directory"].as_str()?.into())

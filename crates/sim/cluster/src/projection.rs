@@ -23,6 +23,7 @@ use types::{
     event::EventId,
     id::{Cycle, PeerId, RegionId, StoreId},
     joint::JointVoters,
+    raft::Term,
     raft::{
         ConfState, EntryBrief, LogIndex, LogPosition, MessageKind, RaftFact, Role, VoteVerdict,
     },
@@ -95,7 +96,7 @@ struct RegionView {
     /// view is hidden but kept, because lagging stores may still have its peers.
     is_replaced: bool,
     /// The epoch and the term of the newest heartbeat that the running scheduler has received.
-    reported: Option<(RegionEpoch, types::raft::Term)>,
+    reported: Option<(RegionEpoch, Term)>,
 }
 
 impl RegionView {
@@ -127,7 +128,7 @@ struct PeerProjection {
     /// Whether a snapshot message has arrived since the peer last applied anything.
     offered_snapshot: bool,
     /// See [`types::admin::LeaderActivity`].
-    idle_term: Option<types::raft::Term>,
+    idle_term: Option<Term>,
 }
 
 impl RegionView {

@@ -8,7 +8,7 @@ use types::{
     view::{FactBody, RegionChange},
 };
 
-use crate::FactFrame;
+use crate::{FactFrame, MessageFrame};
 
 /// A breakpoint condition: the event to pause at, or to search for in the history.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
@@ -75,7 +75,7 @@ impl Until {
 
     /// Whether the arrival of `message` is the event.
     #[must_use]
-    pub fn matches_arrival(self, message: &crate::MessageFrame) -> bool {
+    pub fn matches_arrival(self, message: &MessageFrame) -> bool {
         self.covers(message.to, message.region) && self.event == UntilEvent::Received(message.kind)
     }
 

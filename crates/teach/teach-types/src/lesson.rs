@@ -1,6 +1,6 @@
 //! The parts of a lesson that the page displays, and the index of all lessons.
 
-use std::fmt;
+use std::{collections::BTreeMap, fmt};
 
 use frames::steps::Step;
 use serde::{
@@ -123,7 +123,7 @@ pub struct Index {
     /// The challenges, from the easiest to the hardest.
     pub challenges: Vec<ChallengeEntry>,
     /// The [`identifiers`] in each lesson, by its ID, for search. A test generates them.
-    pub identifiers: std::collections::BTreeMap<String, String>,
+    pub identifiers: BTreeMap<String, String>,
 }
 
 /// The words of `text` that are names from code, such as `nextIndex` or `conf_ver`.

@@ -3,17 +3,21 @@
 use std::sync::LazyLock;
 
 use anyhow::Result;
-use app_logic::features::{
-    caption::{Caption, Offer, TextArea},
-    logs::LogsView,
-    stage::{ClientScene, SchedulerScene},
+use app_logic::{
+    features::data::DataView,
+    features::regions::RegionStatus,
+    features::{
+        caption::{Caption, Offer, TextArea},
+        logs::LogsView,
+        stage::{ClientScene, SchedulerScene},
+    },
 };
 use cluster::{
     Recording, Server,
     replay::{Goal, Playback},
     sim::{Simulation, SimulationConfig},
 };
-use frames::{Frame, action::Action};
+use frames::{Frame, action::Action, action::MessageAction};
 use i18n::{Lang, Locale};
 use types::{
     id::{PeerId, RegionId, StoreId},
@@ -331,11 +335,7 @@ fn handling_a_message_does_not_hide_the_commit() {
         run.sim.run_ms(1);
     }
     let id = run.frame().messages[0].id;
-    let delay = Action::Message {
-        id,
-        duplicate: false,
-        action: frames::action::MessageAction::Delay { ms: 1 },
-    };
+    let delay = Action::Message { id, duplicate: false, action: MessageAction::Delay { ms: 1 } };
     assert_phases(&run.watch(delay), &["Writing x = 1", "x = 1 is committed"]);
 }
 
@@ -347,10 +347,7 @@ fn region_bar_and_caption_agree_on_the_quorum() {
         stores().flat_map(|from| stores().filter(move |to| *to != from).map(move |to| (from, to)));
     assert_phases(&run.watch(Action::Block { ways: ways.collect() }), &["No quorum"]);
     let frame = run.frame();
-    assert_eq!(
-        app_logic::features::regions::RegionStatus::of(&frame, &frame.regions[0]),
-        app_logic::features::regions::RegionStatus::NoQuorum
-    );
+    assert_eq!(RegionStatus::of(&frame, &frame.regions[0]), RegionStatus::NoQuorum);
 }
 
 #[test]
@@ -360,7 +357,7 @@ fn store_that_has_missed_a_split_shows_its_keys() {
         run.watch(action);
     }
     run.sim.conductor_mut().select_region(RegionId::new(2));
-    let data = app_logic::features::data::DataView::new(&run.frame()).expect("the data is known");
+    let data = DataView::new(&run.frame()).expect("the data is known");
     assert!(data.rows[0].is_unsplit && !data.rows[1].is_unsplit);
     assert_eq!(data.rows[0].contents, data.rows[1].contents);
 }

@@ -8,13 +8,14 @@ use frames::{
 };
 use types::{
     admin::{AdminError, AdminId, AdminReply, AdminState},
+    id::RegionId,
     id::StoreId,
     scheduler::{OperatorRequest, OperatorStep},
     sorted::SortedSet,
     store::{AdminCommand, MAX_KEY_BYTES},
 };
 
-use super::{Conductor, actions::check_length};
+use super::{Conductor, actions::check_length, outcomes::Attempt};
 use crate::{
     admin_tracker::{Phase, RequestStart, TrackedRequest},
     queue::Event,
@@ -27,7 +28,7 @@ pub(super) enum Turn {
     Deliver(StoreId),
     Wait,
     /// Wait, while the scheduler stops this region's blocked operator.
-    Replace(types::id::RegionId),
+    Replace(RegionId),
     Refuse(AdminError),
 }
 
@@ -153,7 +154,7 @@ impl Conductor {
         }
 
         // The scheduler must plan against the region as it is now.
-        let is_known = |region: &types::id::RegionId| {
+        let is_known = |region: &RegionId| {
             self.projection.newest_region(*region).is_none()
                 || self.projection.is_known_to_scheduler(*region)
         };
@@ -171,8 +172,8 @@ impl Conductor {
 
     /// What a request does about the open request `earlier`, or `None` if it may overtake it.
     fn turn_behind(&self, earlier: &TrackedRequest, has_leader: bool) -> Option<Turn> {
-        let is_blocked = super::outcomes::Attempt::new(self, earlier)
-            .is_some_and(|attempt| attempt.obstacle().is_some());
+        let is_blocked =
+            Attempt::new(self, earlier).is_some_and(|attempt| attempt.obstacle().is_some());
         // Without a leader, the later request would get no further.
         if !is_blocked || !has_leader {
             return Some(Turn::Wait);

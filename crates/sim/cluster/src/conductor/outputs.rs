@@ -1,6 +1,6 @@
 //! Applies a store's output: sends its messages, starts its disk write, and sets its timer.
 
-use frames::LoggedOperation;
+use frames::{EntryOutcome, LoggedOperation};
 use invariants::Moment;
 use types::{
     disk::{DiskWrite, RowOp},
@@ -108,7 +108,7 @@ impl Conductor {
                 operation,
                 region: fact.region,
                 at,
-                outcome: frames::EntryOutcome::Undecided,
+                outcome: EntryOutcome::Undecided,
             };
             self.projection.on_operation_logged(logged);
         }

@@ -3,9 +3,11 @@
 
 use frames::{LossReason, PendingIo};
 use types::{
+    admin::AdminId,
     event::EventId,
     id::{Cycle, StoreId},
     io::{Delivered, Envelope, Input, Output},
+    scheduler::OperatorRequest,
     scheduler::ToScheduler,
     sorted::SortedMap,
     store::Request,
@@ -192,7 +194,7 @@ impl Conductor {
 
     fn deliver_admin_request(
         &mut self,
-        id: types::admin::AdminId,
+        id: AdminId,
         event: Event,
         pending_requests: &mut PendingRequests,
     ) {
@@ -207,7 +209,7 @@ impl Conductor {
                 self.postpone(event);
             }
             (Turn::Replace(region), event) => {
-                let stop = Input::Operator(types::scheduler::OperatorRequest::Stop { region });
+                let stop = Input::Operator(OperatorRequest::Stop { region });
                 self.deliver_input(StoreId::SCHEDULER, stop, pending_requests);
                 self.postpone(event);
             }

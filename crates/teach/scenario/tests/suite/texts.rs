@@ -241,7 +241,7 @@ fn index_has_the_identifiers_of_each_lesson() {
             .chain(answers.flat_map(|answer| [&answer.text, &answer.feedback]))
             .chain([&lesson.summary, &lesson.follow_up])
             .chain(&lesson.follow_up_answer);
-        let names: std::collections::BTreeSet<_> =
+        let names: BTreeSet<_> =
             texts.flat_map(|text| teach_types::lesson::identifiers(&text.en)).collect();
         index += &format!("{id} = {:?}\n", Vec::from_iter(names).join(" "));
     }

@@ -5,12 +5,14 @@ use std::collections::BTreeSet;
 use bytes::Bytes;
 use frames::{
     DataRow, DataTable, MAX_REGIONS_WITH_PAIRS, MAX_TABLE_KEYS, MessageFrame, NeighborTable,
-    RegionFrame, ReplicaFrame, SnapshotFrame,
+    RegionFrame, ReplicaFrame, SnapshotFrame, Standing,
 };
 use types::{
     data::{DataKey, MAX_SUMMARY_PAIRS},
     id::{RegionId, StoreId},
+    raft::LogIndex,
     raft::MessageKind,
+    raft::Role,
     store::Region,
 };
 
@@ -40,9 +42,9 @@ impl Projection {
         if let Some(parent) = self.unsplit_parent(newest, store) {
             return Some(ReplicaFrame {
                 store,
-                role: store_data.is_running.then_some(types::raft::Role::Follower),
-                standing: frames::Standing::Unsplit,
-                applied: types::raft::LogIndex::ZERO,
+                role: store_data.is_running.then_some(Role::Follower),
+                standing: Standing::Unsplit,
+                applied: LogIndex::ZERO,
                 data: Some(parent.keys.within(&newest.start, &newest.end).summary(pairs)),
             });
         }

@@ -19,6 +19,7 @@ use types::{
     sorted::{SortedMap, SortedSet},
     store::{PeerMessage, RequestId, StoreMessage},
     time::VirtualTime,
+    view::FactBody,
     view::{Fact, RegionChange},
 };
 
@@ -169,8 +170,7 @@ impl Tracer {
         if call.is_boot && self.crashed.remove(&call.store) {
             let rows = saved_rows(context.machine.disk(), self.region);
             let loaded = call.output.facts.iter().find(|fact| {
-                fact.region == self.region
-                    && matches!(fact.body, types::view::FactBody::Started { .. })
+                fact.region == self.region && matches!(fact.body, FactBody::Started { .. })
             });
             self.push(context.moment, Some(call.store), StepKind::Started(rows), loaded);
         }

@@ -207,6 +207,7 @@ fn results_explain_the_regions() {
 #[test]
 #[ignore = "slow: runs 3,000 clusters"]
 fn results_explain_the_regions_in_many_runs() {
+    #[expect(clippy::disallowed_methods, reason = "the variable only chooses the seeds")]
     let first = std::env::var("FIRST_SEED")
         .map_or(200, |seed| seed.parse().expect("the seed should be a number"));
     check_seeds(first..first + 3_000);

@@ -2,7 +2,7 @@
 
 use frames::{Frame, StoreFrame, action::Action};
 use i18n::{key, message};
-use types::{raft::LogIndex, view::FIRST_TERM};
+use types::{raft::LogIndex, raft::Preset, view::FIRST_TERM};
 
 use super::{
     Caption, Offer, Tone,
@@ -135,7 +135,7 @@ impl Narrator<'_> {
             old = join_stores(&joint.old, ", "),
             new = join_stores(&joint.new, ", ")
         );
-        let is_tinykv = self.frame.settings.preset == types::raft::Preset::TinyKv;
+        let is_tinykv = self.frame.settings.preset == Preset::TinyKv;
         Some(
             Caption::new(message!("caption-joint"))
                 .detail(rule)

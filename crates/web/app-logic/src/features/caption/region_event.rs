@@ -2,12 +2,14 @@
 
 use frames::{
     EntrySummary, Frame, OperationState, OverwrittenEntry, RegionEvent, RegionEventKind,
-    SchedulerCommandKind,
+    SchedulerCommandKind, steps::Subject,
 };
 use i18n::{key, message};
 use types::id::StoreId;
 
-use super::{Caption, NEWS_US, report::Report, result::describe_split, snapshot, store_message};
+use super::{
+    Caption, NEWS_US, Offer, report::Report, result::describe_split, snapshot, store_message,
+};
 use crate::{
     features::logs::labels,
     text::{Arg, Message, format::join_stores},
@@ -44,8 +46,8 @@ pub(super) fn describe_loss(frame: &Frame, report: Option<Report<'_>>) -> Option
         if is_correct_raft { key!("caption-loss-uncommitted") } else { key!("caption-loss") };
     let caption =
         Caption::new(title).detail(message!(cause, index)).details(describe_client(frame, lost));
-    let subject = frames::steps::Subject::Entry { at: lost.position, seen: event.at.prev() };
-    Some(Caption { offer: Some(super::Offer::Steps(subject)), ..caption.warning() })
+    let subject = Subject::Entry { at: lost.position, seen: event.at.prev() };
+    Some(Caption { offer: Some(Offer::Steps(subject)), ..caption.warning() })
 }
 
 /// Whether `entry` is one of the user's own writes. A workload retries its own, and the result of

@@ -6,6 +6,7 @@ use frames::{
 };
 use i18n::{Key, key, message};
 use types::{
+    admin::AdminState,
     id::{RegionId, StoreId},
     raft::{LogIndex, Role},
     store::AdminCommand,
@@ -84,9 +85,7 @@ impl<'a> Report<'a> {
 
     /// Whether the action is a request that waits for an earlier one.
     pub(super) fn is_waiting(self) -> bool {
-        self.frame
-            .latest_request()
-            .is_some_and(|request| request.state == types::admin::AdminState::Waiting)
+        self.frame.latest_request().is_some_and(|request| request.state == AdminState::Waiting)
     }
 
     /// Whether `event` happened soon enough to be reported with the action.

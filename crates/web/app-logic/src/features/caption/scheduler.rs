@@ -1,8 +1,10 @@
 //! The replicas and leaders that the scheduler moves by itself.
 
-use frames::{Frame, RegionFrame, SchedulerCommand, SchedulerCommandKind, action::Action};
+use frames::{
+    Frame, ProcessStatus, RegionFrame, SchedulerCommand, SchedulerCommandKind, action::Action,
+};
 use i18n::{key, message};
-use types::{id::StoreId, scheduler::OperatorStep, time::VirtualTime};
+use types::{id::StoreId, scheduler::OperatorStep, settings::Settings, time::VirtualTime};
 
 use super::{
     Caption, NEWS_US,
@@ -53,7 +55,7 @@ pub(super) fn describe(frame: &Frame, report: Option<Report<'_>>) -> Option<Capt
     })
 }
 
-pub(super) fn describe_balancing(settings: &types::settings::Settings) -> Caption {
+pub(super) fn describe_balancing(settings: &Settings) -> Caption {
     Caption::new(message!("caption-balancing-on"))
         .details(settings.balance_region.then(|| message!("caption-balances-replicas")))
         .details(settings.balance_leader.then(|| message!("caption-balances-leaders")))
@@ -91,7 +93,7 @@ fn needs_repair(frame: &Frame, region: &RegionFrame) -> bool {
 /// Says when the scheduler repairs `damaged`, or why it cannot.
 fn describe_repair(frame: &Frame, damaged: &RegionFrame) -> Message {
     let running = frame.stores.iter().filter(|store| is_running(store)).count() as u64;
-    if !matches!(frame.scheduler, Some(frames::ProcessStatus::Up | frames::ProcessStatus::Late)) {
+    if !matches!(frame.scheduler, Some(ProcessStatus::Up | ProcessStatus::Late)) {
         message!("caption-repair-no-scheduler")
     } else if !damaged.has_quorum() {
         message!("caption-repair-no-quorum", region = damaged.region.id.to_string())

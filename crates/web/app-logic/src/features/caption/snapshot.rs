@@ -1,6 +1,6 @@
 //! Snapshots, and why they are needed.
 
-use frames::{Frame, RegionEvent, RegionEventKind, SnapshotNeed};
+use frames::{Frame, ProcessStatus, RegionEvent, RegionEventKind, SnapshotNeed};
 use i18n::{key, message};
 use types::{id::StoreId, raft::MessageKind};
 
@@ -33,7 +33,7 @@ pub(super) fn describe_transfer(frame: &Frame) -> Option<Caption> {
         .chain(behind)
         .find(|store| {
             crate::cluster::is_alive(&store.status)
-                && store.status != frames::ProcessStatus::Paused
+                && store.status != ProcessStatus::Paused
                 && !store.disk_full
                 && are_connected(frame, leader.id, store.id)
         })?;

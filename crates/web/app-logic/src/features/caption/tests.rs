@@ -1,9 +1,9 @@
 //! Tests of what the caption says about a frame. The `page` soak has tests with real runs.
 
 use frames::{
-    ActionReport, BeforeAction, Frame, Incident, IncidentKind, LoggedOperation, OperationFrame,
-    OperationState, Outage, OverwrittenEntry, ProcessStatus, RegionEvent, RegionEventKind,
-    SchedulerCommand, SchedulerCommandKind,
+    ActionReport, BeforeAction, EntryOutcome, Frame, Incident, IncidentKind, LoggedOperation,
+    OperationFrame, OperationState, Outage, OverwrittenEntry, ProcessStatus, RegionEvent,
+    RegionEventKind, SchedulerCommand, SchedulerCommandKind,
     action::{Action, AdminOperation},
 };
 use types::{
@@ -75,7 +75,7 @@ fn frame_with_write(saved: usize) -> Frame {
         operation: id,
         region: frame.region.id,
         at,
-        outcome: frames::EntryOutcome::Undecided,
+        outcome: EntryOutcome::Undecided,
     });
     for store in &mut frame.stores[..saved] {
         store.last = at;

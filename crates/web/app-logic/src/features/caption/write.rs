@@ -1,6 +1,6 @@
 //! Follows a write from the client to the logs of a quorum and back.
 
-use frames::{EntryOutcome, Frame, OperationFrame, OperationState, StoreFrame};
+use frames::{EntryOutcome, Frame, LoggedOperation, OperationFrame, OperationState, StoreFrame};
 use i18n::{Key, key, message};
 use types::{
     raft::Role,
@@ -145,7 +145,7 @@ impl<'a> Write<'a> {
     }
 
     /// The write's committed entry, or else its newest one.
-    fn entry(self) -> Option<&'a frames::LoggedOperation> {
+    fn entry(self) -> Option<&'a LoggedOperation> {
         self.frame
             .logged
             .iter()

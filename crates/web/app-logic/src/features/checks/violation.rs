@@ -23,8 +23,6 @@ use crate::{
 /// Maximum number of events shown as causes of a violation.
 const MAX_CAUSES: usize = 6;
 
-impl Line {}
-
 /// Whether `store` has violated an invariant, or shows the damage that won a challenge.
 #[must_use]
 pub fn is_violating(page: &Page, store: StoreId) -> bool {
@@ -133,6 +131,7 @@ fn is_violation_cause(page: &Page, what: &What, violation: &Violation) -> bool {
 #[cfg(test)]
 mod tests {
     use std::rc::Rc;
+    use types::time::VirtualTime;
 
     use frames::FactFrame;
     use types::{

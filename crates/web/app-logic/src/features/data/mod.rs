@@ -10,6 +10,7 @@ use i18n::{key, message};
 use types::{
     data::DataSummary,
     id::{RegionId, StoreId},
+    raft::LogIndex,
 };
 
 pub use self::{neighbor::Neighbor, strip::Strip};
@@ -233,7 +234,7 @@ impl Row {
                 .iter()
                 .filter_map(|region| region.replica_on(store.id))
                 .any(|replica| replica.standing == Standing::Unsplit),
-            applied: applied.map(types::raft::LogIndex::get),
+            applied: applied.map(LogIndex::get),
             behind: applied.map_or(0, |applied| newest.applied.since(applied)),
             contents: if replica.standing == Standing::Uninitialized {
                 Contents::Note(message!("data-awaits-snapshot"))

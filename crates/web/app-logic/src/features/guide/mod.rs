@@ -10,6 +10,7 @@ use i18n::Key;
 use crate::{
     Effect, Msg, Page,
     commands::DisabledReason,
+    features::playback::PlayerMsg,
     features::request::{Context, Requests},
     run::Displayed,
 };
@@ -103,7 +104,7 @@ pub fn steps(page: &Page) -> [StepView; Step::ALL.len()] {
                 return msg;
             }
             // The guide has led into the past, so it also leads back.
-            GuideMsg::Perform(vec![crate::features::playback::PlayerMsg::GoLive.into(), msg]).into()
+            GuideMsg::Perform(vec![PlayerMsg::GoLive.into(), msg]).into()
         }),
     })
 }

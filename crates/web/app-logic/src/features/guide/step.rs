@@ -1,15 +1,17 @@
 //! The steps of the guide: what performs each, and how to tell that it has happened.
 
 use frames::{
-    Frame, OperationState, RegionEventKind,
+    ActionReport, Frame, OperationState, RegionEventKind,
     action::{Action, AdminOperation},
 };
 use i18n::{Key, key};
 use serde::{Deserialize, Serialize};
 use types::{admin::AdminState, id::StoreId, raft::Role, store::AdminCommand};
 
+use super::GuideMsg;
 use crate::{
     Msg, Page,
+    commands::STEPS,
     commands::{
         COMPACT, CRASH, DisabledReason, HEAL, PARTITION, REMOVE_PEER, SEND_SNAPSHOT, SPLIT, START,
         WRITE,
@@ -119,7 +121,7 @@ impl Step {
     pub(super) fn action(self, page: &Page) -> Result<Msg, DisabledReason> {
         match self {
             Self::Write => write(page, 1),
-            Self::Inside => crate::commands::STEPS.command().availability(page),
+            Self::Inside => STEPS.command().availability(page),
             Self::WriteMore => write(page, WRITES_FOR_SPLIT - 1),
             Self::Crash => CRASH.on(last_follower(page)?).availability(page),
             Self::Partition => {
@@ -152,10 +154,10 @@ fn write(page: &Page, count: usize) -> Result<Msg, DisabledReason> {
             via: None,
         }));
     }
-    Ok(super::GuideMsg::Perform(writes).into())
+    Ok(GuideMsg::Perform(writes).into())
 }
 
-fn is_crash_of_follower(latest: &frames::ActionReport) -> bool {
+fn is_crash_of_follower(latest: &ActionReport) -> bool {
     let Action::Crash { store } = latest.action else {
         return false;
     };

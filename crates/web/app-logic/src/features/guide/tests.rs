@@ -1,21 +1,23 @@
-use frames::{ProcessStatus, RegionEvent, RegionEventKind, action::Action};
+use frames::{
+    ActionReport, BeforeAction, PeerBefore, ProcessStatus, RegionEvent, RegionEventKind,
+    action::Action,
+};
 use types::{id::StoreId, raft::LogIndex};
 
 use super::{step::cut_off_leader, *};
-use crate::{commands::tests::open_page, fixtures::frame};
+use crate::{commands::tests::open_page, features::map::StageMode, fixtures::frame};
 
 fn with_crashed(index: usize) -> Frame {
     let mut frame = frame(2_000);
     frame.stores[index].status = ProcessStatus::Crashed;
-    let peers =
-        frame.stores.iter().filter_map(|store| frames::PeerBefore::new(store, frame.region.epoch));
-    frame.latest_action = Some(frames::ActionReport {
+    let peers = frame.stores.iter().filter_map(|store| PeerBefore::new(store, frame.region.epoch));
+    frame.latest_action = Some(ActionReport {
         action: Action::Crash { store: frame.stores[index].id },
         at: frame.now,
         region: frame.region.id,
         request: None,
         operation: None,
-        before: frames::BeforeAction { peers: peers.collect(), ..Default::default() },
+        before: BeforeAction { peers: peers.collect(), ..Default::default() },
         other_elections: Vec::new(),
     });
     frame
@@ -60,7 +62,7 @@ fn hint_asks_for_no_click_while_a_snapshot_is_due() {
 fn starting_over_clears_the_ticks() {
     let mut model = open_page(frame(1_000));
     model.session.startup.is_ready = true;
-    model.stage.mode = Some(crate::features::map::StageMode::Map);
+    model.stage.mode = Some(StageMode::Map);
     crate::testing::receive_frame(&mut model, with_crashed(1));
     assert_eq!(model.guide.done, [Step::Crash]);
     crate::testing::dispatch(&mut model, Msg::Confirm(crate::commands::RESET.command()));

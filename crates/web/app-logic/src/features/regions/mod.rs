@@ -44,6 +44,8 @@ pub enum RegionMsg {
     TypeKey(String),
     /// Splits the current region, using the split key in the form.
     Split,
+    /// Splits the current region at a key that its leader chooses.
+    SplitInHalf,
     /// The form has been opened.
     Reset,
     /// The live cluster has advanced from this frame.
@@ -66,6 +68,11 @@ impl Regions {
             RegionMsg::TypeKey(text) => self.split_key = text,
             RegionMsg::Split => {
                 if let Ok(action) = split_action(cluster, &self.split_form_key(cluster)) {
+                    requests.push(Request::Act(action));
+                }
+            }
+            RegionMsg::SplitInHalf => {
+                if let Ok(action) = split_action(cluster, "") {
                     requests.push(Request::Act(action));
                 }
             }

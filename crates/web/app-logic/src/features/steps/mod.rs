@@ -15,6 +15,7 @@ use std::rc::Rc;
 
 use frames::{
     StoreFrame,
+    steps::WritePurpose,
     steps::{Branch, Step, StepKind, Steps, Subject},
 };
 use protocol::lesson::Inside;
@@ -83,10 +84,9 @@ impl Stepper {
             StepKind::Applied { .. }
             | StepKind::RegionChanged { .. }
             | StepKind::PeerDestroyed { .. } => true,
-            kind => matches!(
-                kind.write_purpose(),
-                Some(frames::steps::WritePurpose::Clear | frames::steps::WritePurpose::Destroy)
-            ),
+            kind => {
+                matches!(kind.write_purpose(), Some(WritePurpose::Clear | WritePurpose::Destroy))
+            }
         })
     }
 

@@ -10,6 +10,7 @@ use types::{
     id::PeerId,
     raft::{LogPosition, MessageKind},
     store::{Region, ReplyError},
+    view::FactBody,
     view::{ReadyReport, RegionChange},
 };
 
@@ -211,8 +212,7 @@ pub(super) fn note(step: &Step) -> Option<Message> {
 
 /// Says which entries a restarted store applies again.
 fn describe_recovery(step: &Step) -> Option<Message> {
-    let types::view::FactBody::Started { applied, truncated, .. } = &step.fact.as_ref()?.body
-    else {
+    let FactBody::Started { applied, truncated, .. } = &step.fact.as_ref()?.body else {
         return None;
     };
     Some(message!(

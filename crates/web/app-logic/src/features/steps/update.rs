@@ -7,10 +7,12 @@ use frames::{
     steps::{Step, StepKind, Steps, Subject},
 };
 use protocol::{OtherRun, ReplayError, ReplayJob, ReplayResult, Run, lesson::Inside};
-use types::{id::StoreId, store::AdminCommand};
+use types::{id::StoreId, raft::LogPosition, store::AdminCommand};
 
 use super::{Crash, OpenSubject, Stepper, text::title};
 use crate::{
+    features::guide::GuideMsg,
+    features::logs::EntryId,
     features::{
         playback::PlayerMsg,
         request::{Context, Request, Requests},
@@ -30,7 +32,7 @@ const MAX_WAIT_MS: f64 = 8_000.0;
 pub enum StepsMsg {
     Open(Subject),
     /// Opens the steps of an entry in the table of logs.
-    OpenEntry(crate::features::logs::EntryId),
+    OpenEntry(EntryId),
     /// Lists the steps of one store, or of all.
     Side(Option<StoreId>),
     /// Lists the replication steps one by one.
@@ -144,7 +146,7 @@ impl Stepper {
         // A lesson shows its one step in place of the tab.
         if focus.is_none() {
             requests.push(SidePanelMsg::Open(Tab::Steps));
-            requests.push(crate::features::guide::GuideMsg::Stepped);
+            requests.push(GuideMsg::Stepped);
         }
         let open = self.open.insert(OpenSubject {
             subject,
@@ -247,10 +249,10 @@ impl OpenSubject {
     }
 }
 
-fn subject_of_entry(session: &Session, id: crate::features::logs::EntryId) -> Option<Subject> {
+fn subject_of_entry(session: &Session, id: EntryId) -> Option<Subject> {
     let store = session.cluster().store(id.store)?;
     let entry = store.entries.iter().find(|entry| entry.index.get() == id.index)?;
-    let at = types::raft::LogPosition { index: entry.index, term: entry.term };
+    let at = LogPosition { index: entry.index, term: entry.term };
     Some(Subject::Entry { at, seen: session.frame()?.now })
 }
 

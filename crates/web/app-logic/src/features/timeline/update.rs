@@ -1,7 +1,8 @@
 //! The user's view of the space-time diagram: its zoom, scroll position and filter.
 
+use frames::Frame;
 use protocol::Goal;
-use types::time::VirtualTime;
+use types::{time::US_PER_MS, time::VirtualTime};
 
 use super::{
     Diagram, DiagramSource,
@@ -118,7 +119,7 @@ impl TimelineView {
 }
 
 /// Spreads the user's latest request over the width, so that its messages can be told apart.
-fn fit_latest_request(frame: &frames::Frame) -> Option<Viewport> {
+fn fit_latest_request(frame: &Frame) -> Option<Viewport> {
     let latest = frame.latest_action.as_ref()?;
     let is_request = latest.operation.is_some() || latest.request.is_some();
     if !is_request
@@ -129,7 +130,7 @@ fn fit_latest_request(frame: &frames::Frame) -> Option<Viewport> {
     }
 
     // Growing in steps keeps the scale from changing with every frame.
-    let write_us = HOPS_PER_WRITE * frame.settings.latency_ms_max.max(1) * types::time::US_PER_MS;
+    let write_us = HOPS_PER_WRITE * frame.settings.latency_ms_max.max(1) * US_PER_MS;
     let taken_us = frame.latest_action_end().unwrap_or(frame.now).since(latest.at);
     let length_us = write_us * taken_us.div_ceil(write_us).next_power_of_two();
     let end = latest.at.plus(length_us);

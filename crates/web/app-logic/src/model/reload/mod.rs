@@ -17,6 +17,7 @@ use types::{
 use crate::{
     Model,
     features::{guide, inspector::Section, map::StageMode, side_panel::SidePanel},
+    run::history::feed::SavedAction,
     run::speed::Speed,
 };
 
@@ -32,7 +33,7 @@ pub struct ViewState {
     pub(crate) shows_deletion: bool,
     /// The steps of the guide that the user has completed.
     pub(crate) guide: Vec<guide::Step>,
-    pub(crate) actions: Vec<crate::run::history::feed::SavedAction>,
+    pub(crate) actions: Vec<SavedAction>,
     /// Whether the cluster is paused. This field, `speed`, `region` and `now` describe the page's
     /// own cluster, even while a recording is shown.
     pub(crate) is_paused: bool,

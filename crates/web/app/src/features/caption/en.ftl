@@ -17,7 +17,6 @@ caption-pre-candidate = { $store } is checking whether it could win an election.
 caption-pre-votes-needed = It starts one if { $quorum } agree.
 caption-candidate = { $store } is asking for votes.
 caption-votes-needed = To lead term { $term }, it needs the votes of { $quorum }.
-caption-votes = So far, it has { $count }.
 caption-leader = { $store } is the leader.
 caption-elected = It was elected in term { $term }.
 caption-write-rule = A write commits when { $quorum } have saved it.
@@ -45,19 +44,10 @@ caption-workload-rate = It is set to { $rate } operations per second. The timeli
 ## Writes
 
 caption-writing = Writing { $write }.
-caption-write-to-leader = Only the leader accepts writes. A follower redirects the client.
 caption-write-to-stopped = It is waiting for { $store }, which is not running.
 caption-write-waiting = The client has no answer for { $write }.
-caption-write-replicating = { $store } is replicating { $write }.
 caption-write-stuck = { $store } cannot commit { $write }.
 caption-write-needs = It commits when { $quorum } have saved it.
-caption-write-saved = { $count ->
-        [0] So far, none has.
-        [one] So far, 1 has.
-       *[other] So far, { $count } have.
-    }
-caption-write-committed-by = { $store } has committed { $write }.
-caption-write-replying = A majority has saved it. The client is waiting for the reply.
 caption-write-committed = { $write } is committed.
 caption-write-durable = A majority saved it, so every later leader will have it.
 caption-write-index = Its log index is { $index }.
@@ -70,7 +60,6 @@ caption-write-not-appended = No leader has appended it to its log.
 caption-write-lost = A store without the entry won the election.
 caption-write-no-answer = The client got no answer.
 caption-write-inherited = { $store } had the entry, and won the election.
-caption-write-acknowledging = Enough have, and { $store } is waiting for their replies.
 caption-write-may-commit = The client has stopped waiting, but the write may still commit.
 
 ## Reads
@@ -95,18 +84,12 @@ caption-read-stale = The replica replied from its own data, which may be out of 
 ## Requests in progress
 
 caption-compacting = { $store } is compacting its log.
-caption-compact-after-write = The write in progress comes first.
 caption-joining = { $store } is joining { $region }.
 caption-leaving = { $store } is leaving { $region }.
 caption-changing-voters = The voters are changing to { $new }.
 caption-splitting = { $region } is splitting.
 caption-merging = { $region } is merging into { $target }.
 caption-transfer-rule = The leader brings its successor up to date, and has it start an election.
-caption-request-at-store = The request goes to { $store } first.
-caption-request-at-scheduler = The request goes to the scheduler, which sends each step to the leader.
-caption-request-entry = The change is log entry { $index }.
-caption-scheduler-paused = The scheduler is paused, so the request waits.
-caption-balancing = The scheduler is balancing the stores.
 caption-balanced = The scheduler has finished balancing.
 caption-adjusting = The scheduler is adjusting the replicas.
 caption-adjusted = The scheduler has adjusted the replicas.
@@ -126,13 +109,8 @@ caption-split-map = The map shows both regions.
 caption-voter-removed = { $store } left, and deleted its data.
 caption-voter-removed-unaware = { $store } left, but still has its data.
 caption-entry-lost = { $store } discarded the write { $entry }.
-caption-write-no-majority = { $store } could not reach a majority, so it did not reply.
-caption-earlier-done = Your earlier request is done ({ $request }).
 caption-reloaded = The reload restarted every store from its disk.
-caption-probing = { $store } first appends a probe, to see which voters can save entries.
 caption-request-waiting = It starts when the region has finished its earlier change or election.
-caption-request-applying = The replicas are applying the change.
-caption-request-reporting = A step is done. The scheduler continues when the leader reports that the replicas are ready.
 caption-how-add = The change goes through the log, and then the new replica gets a snapshot.
 caption-how-move = The new replica joins and gets a snapshot before the old one leaves.
 caption-how-change = The change goes through the log, like a write.
@@ -145,10 +123,6 @@ caption-how-merge = The region freezes, and then its neighbor takes over its key
 
 caption-snapshot-sending = { $leader } is sending a snapshot to { $store }.
 caption-how-snapshot = A snapshot must be newer than the follower’s log, so a no-op comes first.
-caption-snapshot-no-op = { $store } would ignore a snapshot with nothing new, so a no-op comes first.
-caption-snapshot-no-op-done = The no-op made the snapshot newer than its log.
-caption-snapshot-under-way = A copy of the leader’s data is on its way.
-caption-snapshot-contents = A snapshot is a copy of the leader’s data.
 caption-snapshot-for-new = A new replica has no data, so it starts from a snapshot.
 caption-snapshot-for-compacted = { $store } was behind, and the leader had compacted its log up to index { $index }.
 
@@ -158,8 +132,6 @@ caption-action = Latest action: { $what }.
 caption-paused = Press play to continue.
 caption-crashed = { $store } crashed.
 caption-lost-memory = The store kept only what was on its disk.
-caption-restarting = { $store } is restarting.
-caption-compacting-meanwhile = The leader is still compacting its log.
 caption-restarted = { $store } restarted from its disk.
 caption-commit-lost = Its commit index was only in memory, so entries are dashed until a leader confirms them.
 caption-partitioned = The network was cut: { $groups }.
@@ -170,11 +142,6 @@ caption-balancing-on = Balancing is on.
 caption-balancing-off = Balancing is off.
 caption-balances-replicas = The scheduler moves replicas from full stores to emptier ones.
 caption-balances-leaders = The leaders are spread over the stores.
-caption-message-held = A message is being held.
-caption-message-released = A message was released.
-caption-message-dropped = A message was dropped.
-caption-message-delayed = A message was delayed.
-caption-message-doubled = A message was duplicated.
 caption-other-elections = { $count ->
         [one] { $region } elected a new leader.
        *[other] { $count } other regions elected new leaders.

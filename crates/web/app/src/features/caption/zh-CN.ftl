@@ -17,7 +17,6 @@ caption-pre-candidate = { $store } 正在确认自己能否当选。
 caption-pre-votes-needed = 得到{ $quorum }同意后，它才会发起选举。
 caption-candidate = { $store } 正在请求投票。
 caption-votes-needed = 要成为任期 { $term } 的 Leader，需要得到{ $quorum }的选票。
-caption-votes = 目前得到 { $count } 票。
 caption-leader = { $store } 是 Leader。
 caption-elected = 它赢得了任期 { $term } 的选举。
 caption-write-rule = 写入由{ $quorum }保存后即提交。
@@ -44,15 +43,10 @@ caption-workload-rate = 负载设定为每秒 { $rate } 个操作。时间线显
 ## Writes
 
 caption-writing = 正在写入 { $write }。
-caption-write-to-leader = 只有 Leader 接受写入，Follower 会把客户端转给 Leader。
 caption-write-to-stopped = 它在等待 { $store }，但该节点没有运行。
 caption-write-waiting = 客户端还没有收到 { $write } 的回复。
-caption-write-replicating = { $store } 正在复制 { $write }。
 caption-write-stuck = { $store } 无法提交 { $write }。
 caption-write-needs = 由{ $quorum }保存后即提交。
-caption-write-saved = 目前已有 { $count } 个节点保存。
-caption-write-committed-by = { $store } 已提交 { $write }。
-caption-write-replying = 多数派已保存，客户端正在等待回复。
 caption-write-committed = { $write } 已提交。
 caption-write-durable = 多数派已保存，因此之后的 Leader 都会有它。
 caption-write-index = 它的日志索引是 { $index }。
@@ -65,7 +59,6 @@ caption-write-not-appended = 没有 Leader 把它追加到日志中。
 caption-write-lost = 一个没有该条目的节点赢得了选举。
 caption-write-no-answer = 客户端没有收到回复。
 caption-write-inherited = { $store } 持有该条目，并赢得了选举。
-caption-write-acknowledging = 已有足够的节点保存，{ $store } 在等待它们的回复。
 caption-write-may-commit = 客户端已不再等待，但这次写入仍可能提交。
 
 ## Reads
@@ -87,18 +80,12 @@ caption-read-stale = 该副本直接用自己的数据回复，数据可能已�
 ## Requests in progress
 
 caption-compacting = { $store } 正在压缩日志。
-caption-compact-after-write = 先完成正在进行的写入。
 caption-joining = { $store } 正在加入 { $region }。
 caption-leaving = { $store } 正在离开 { $region }。
 caption-changing-voters = 投票者正在变更为 { $new }。
 caption-splitting = { $region } 正在分裂。
 caption-merging = { $region } 正在合并到 { $target }。
 caption-transfer-rule = Leader 先让继任者追上日志，再让它发起选举。
-caption-request-at-store = 请求先发给 { $store }。
-caption-request-at-scheduler = 请求先发给调度器，再由它把每一步发给 Leader。
-caption-request-entry = 这项变更是第 { $index } 条日志。
-caption-scheduler-paused = 调度器已暂停，所以请求在等待。
-caption-balancing = 调度器正在均衡各节点。
 caption-balanced = 调度器已完成均衡。
 caption-adjusting = 调度器正在调整副本。
 caption-adjusted = 调度器已调整完副本。
@@ -118,13 +105,8 @@ caption-split-map = 分布图显示这两个 Region。
 caption-voter-removed = { $store } 离开了 Region，并删除了它的数据。
 caption-voter-removed-unaware = { $store } 离开了 Region，但尚未删除它的数据。
 caption-entry-lost = { $store } 丢弃了写入 { $entry }。
-caption-write-no-majority = { $store } 连不到多数派，所以没有回复。
-caption-earlier-done = 你之前的请求已完成（{ $request }）。
 caption-reloaded = 重新加载页面后，所有节点都从磁盘重启了。
-caption-probing = { $store } 先追加一条探测日志，以确认哪些投票者能保存日志。
 caption-request-waiting = 等该 Region 之前的变更或选举结束后，它才会开始。
-caption-request-applying = 各副本正在应用这项变更。
-caption-request-reporting = 一步已完成。Leader 报告副本就绪后，调度器会继续。
 caption-how-add = 变更先写入日志，随后新副本会收到快照。
 caption-how-move = 新副本先加入并收到快照，旧副本随后才离开。
 caption-how-change = 变更和写入一样要经过日志。
@@ -137,10 +119,6 @@ caption-how-merge = 该 Region 先冻结，随后相邻的 Region 接管它的�
 
 caption-snapshot-sending = { $leader } 正在向 { $store } 发送快照。
 caption-how-snapshot = 快照必须比 Follower 的日志更新，因此先写入一条空条目。
-caption-snapshot-no-op = { $store } 会忽略没有新内容的快照，所以先追加一条 no-op。
-caption-snapshot-no-op-done = 那条 no-op 让快照比它的日志更新。
-caption-snapshot-under-way = Leader 数据的副本正在传输。
-caption-snapshot-contents = 快照是 Leader 数据的副本。
 caption-snapshot-for-new = 新副本没有数据，因此从快照开始。
 caption-snapshot-for-compacted = { $store } 落后了，而 Leader 已把日志压缩到索引 { $index }。
 
@@ -150,8 +128,6 @@ caption-action = 最近的操作：{ $what }。
 caption-paused = 按播放继续。
 caption-crashed = { $store } 宕机了。
 caption-lost-memory = 该节点只保留了磁盘上的内容。
-caption-restarting = { $store } 正在重启。
-caption-compacting-meanwhile = Leader 仍在压缩日志。
 caption-restarted = { $store } 已从磁盘重启。
 caption-commit-lost = 它的提交索引只在内存中，所以日志显示为虚线，直到 Leader 再次确认。
 caption-partitioned = 网络已分区：{ $groups }。
@@ -162,11 +138,6 @@ caption-balancing-on = 均衡已开启。
 caption-balancing-off = 均衡已关闭。
 caption-balances-replicas = 调度器会把副本从较满的节点移到较空的节点。
 caption-balances-leaders = Leader 会被分散到各个节点。
-caption-message-held = 一条消息被扣留。
-caption-message-released = 一条消息被放行。
-caption-message-dropped = 一条消息被丢弃。
-caption-message-delayed = 一条消息被延迟。
-caption-message-doubled = 一条消息被复制。
 caption-other-elections = { $count ->
         [1] { $region } 选出了新 Leader。
        *[other] 另有 { $count } 个 Region 选出了新 Leader。

@@ -9,7 +9,7 @@ use yew::prelude::*;
 use crate::hooks::{use_dispatch, use_translation};
 
 #[derive(Properties, PartialEq)]
-pub struct CauseProps {
+pub(super) struct CauseProps {
     /// The subject of `text`, unless that is a whole sentence.
     #[prop_or_default]
     pub actor: Option<AttrValue>,
@@ -21,7 +21,7 @@ pub struct CauseProps {
 
 /// An item of an `<ol class="causes">`.
 #[function_component]
-pub fn Cause(props: &CauseProps) -> Html {
+pub(super) fn Cause(props: &CauseProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     html! {

@@ -1,7 +1,5 @@
 regions-led = { $regions } here, leads { $leads }
 
-why-crash-planned = this crash is already scheduled
-why-no-crash-planned = no crash is scheduled
 why-no-workload = no workload is running
 why-in-the-present = click the timeline to go back in time first
 why-no-scheduler = this cluster has no scheduler

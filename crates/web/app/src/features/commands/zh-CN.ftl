@@ -1,7 +1,5 @@
 regions-led = 共 { $regions } 个，{ $leads } 个是 Leader
 
-why-crash-planned = 已计划这次宕机
-why-no-crash-planned = 没有计划中的宕机
 why-no-workload = 没有正在运行的负载
 why-in-the-present = 请先回到某一刻，比如点击时间线
 why-no-scheduler = 此集群没有调度器

@@ -55,13 +55,9 @@ vote-silent = no reply yet
 votes-needed = needs { $quorum } of { $voters }
 
 column-index = index
-column-term = term
-column-entry = entry
-column-held = copies
 column-key = key
 column-meaning = meaning
 column-bytes = bytes
-column-value = value
 
 rows-counts = { $deleted } deleted, { $added } added, { $changed } changed
 rows-more = { $count } more
@@ -74,8 +70,6 @@ row-added = added
 row-changed = changed
 
 data-note = As of applied index { $index }.
-data-empty = No keys yet.
-data-more = Showing { $shown } of { $all } keys.
 
 query-no-such-store = { $store } does not exist.
 query-silent = { $store } is not responding.
@@ -83,10 +77,6 @@ query-disk = The disk cannot be read: { $reason }
 
 inspector-loading = Loading…
 inspector-unavailable = This store is not responding. You can still read its disk.
-inspector-why-leader = Why leader?
-inspector-why-follower = Why follower?
-inspector-why-candidate = Why candidate?
-inspector-store = Store { $store }
 inspector-region = Region { $region }
 inspector-all-keys = all keys
 badge-worker = web worker

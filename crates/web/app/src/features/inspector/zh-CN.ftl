@@ -55,13 +55,9 @@ vote-silent = 尚无响应
 votes-needed = 需要 { $quorum }/{ $voters }
 
 column-index = 索引
-column-term = 任期
-column-entry = 内容
-column-held = 副本
 column-key = 键
 column-meaning = 含义
 column-bytes = 字节
-column-value = 值
 
 rows-counts = 删除 { $deleted }，新增 { $added }，修改 { $changed }
 rows-more = 另有 { $count } 行
@@ -74,8 +70,6 @@ row-added = 已新增
 row-changed = 已修改
 
 data-note = 截至应用索引 { $index }。
-data-empty = 还没有键。
-data-more = 共 { $all } 对，显示前 { $shown } 对。
 
 query-no-such-store = 没有 { $store }。
 query-silent = { $store } 没有响应。
@@ -83,10 +77,6 @@ query-disk = 无法读取磁盘：{ $reason }
 
 inspector-loading = 加载中…
 inspector-unavailable = 此节点没有响应，但仍可读取它的磁盘。
-inspector-why-leader = 为什么是 Leader？
-inspector-why-follower = 为什么是 Follower？
-inspector-why-candidate = 为什么发起选举？
-inspector-store = 节点 { $store }
 inspector-region = Region { $region }
 inspector-all-keys = 所有键
 badge-worker = Web Worker

@@ -13,7 +13,6 @@ log-installing = installing a snapshot as of entry { $index }
 log-installing-short = installing
 log-initial = a new region's log starts after index { $index }
 log-initial-short = start
-log-truncated = Compacted up to index { $index }, term { $term }.
 
 entry-normal = command
 entry-compact = compact the log up to { $index }

@@ -3,7 +3,7 @@
 mod row;
 mod table;
 
-use app_logic::features::logs::LogsView;
+use app_logic::{features::logs::LogsView, features::steps::StepsMsg};
 use i18n::key;
 use ui::{IconButton, Menu, MenuItem};
 use yew::prelude::*;
@@ -33,7 +33,7 @@ pub fn Logs(&LogsProps { compact, heading }: &LogsProps) -> Html {
     let terms_only = use_state(|| false);
     let shows_progress = use_state(|| false);
     let onopen = use_callback((), move |entry, ()| {
-        dispatch.send(app_logic::features::steps::StepsMsg::OpenEntry(entry));
+        dispatch.send(StepsMsg::OpenEntry(entry));
     });
 
     let toggle = |option: &UseStateHandle<bool>| {

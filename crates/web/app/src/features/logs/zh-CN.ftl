@@ -10,7 +10,6 @@ log-installing = 正在安装截至条目 { $index } 的快照
 log-installing-short = 安装中
 log-initial = 新 Region 的日志从索引 { $index } 之后开始
 log-initial-short = 起点
-log-truncated = 已压缩到索引 { $index }，任期 { $term }。
 
 entry-normal = 命令
 entry-compact = 压缩日志到 { $index }

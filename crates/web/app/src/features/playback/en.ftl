@@ -22,36 +22,6 @@ speed-real-time = 1× (real time)
 slow = overloaded: { $reached }
 slow-explained = This computer cannot keep up, so the speed is { $reached } instead of { $asked }. Lower the speed or the workload rate.
 
-# Run until
-until-menu = Run until…
-until-leader = Run until a leader is elected
-until-vote = Run until a store votes
-until-commit = Run until an entry commits
-until-snapshot = Run until a snapshot is sent
-until-members = Run until membership changes
-until-split = Run until a region splits
-until-back = Go back to an earlier event
-back-to-leader = Back to the last election
-back-to-vote = Back to the last vote
-back-to-commit = Back to the last commit
-back-to-snapshot = Back to the last snapshot
-back-to-members = Back to the last membership change
-back-to-split = Back to the last split
-until-store = Store
-until-event = Event
-until-any = any store
-until-event-leader = becomes leader
-until-event-vote = votes
-until-event-term = reaches term
-until-event-index = commits index
-until-event-sent = sends
-until-event-received = receives
-until-event-operation = ends an operation
-until-event-violation = breaks an invariant
-until-last = Back to last match
-until-next = Run until it happens
-until-reached = This has already happened. Enter a higher number.
-
 # The past
 past-title = You are { $seconds } s in the past.
 past-reload = Paused before the reload.

@@ -22,36 +22,6 @@ speed-real-time = 1×（实时）
 slow = 过载：{ $reached }
 slow-explained = 这台电脑跟不上：时间只能以 { $reached } 的速度前进，达不到 { $asked }。请降低速度或负载的每秒操作数。
 
-# Run until
-until-menu = 运行到…
-until-leader = 运行到选出 Leader
-until-vote = 运行到有节点投票
-until-commit = 运行到有条目提交
-until-snapshot = 运行到发出快照
-until-members = 运行到成员变更
-until-split = 运行到 Region 分裂
-until-back = 回到之前的事件
-back-to-leader = 回到上一次选出 Leader
-back-to-vote = 回到上一次投票
-back-to-commit = 回到上一次提交
-back-to-snapshot = 回到上一次快照
-back-to-members = 回到上一次成员变更
-back-to-split = 回到上一次分裂
-until-store = 节点
-until-event = 事件
-until-any = 任一节点
-until-event-leader = 成为 Leader
-until-event-vote = 投票
-until-event-term = 进入任期
-until-event-index = 提交索引
-until-event-sent = 发送
-until-event-received = 收到
-until-event-operation = 结束一个操作
-until-event-violation = 违反不变量
-until-last = 回到上一次
-until-next = 运行到发生为止
-until-reached = 这已经发生过了。请输入更大的数字。
-
 # The past
 past-title = 这是 { $seconds } 秒前。
 past-reload = 刷新前暂停的时刻。

@@ -1,5 +1,4 @@
 regions-label = Regions in key order. Press Enter to split the selected one.
-regions-menu = Region menu
 regions-description = { $region }, keys { $range }, { $status }, epoch { $epoch }
 regions-range = { $start } to { $end }
 regions-range-first = before { $end }
@@ -10,9 +9,6 @@ regions-no-quorum = no quorum
 regions-frozen = frozen
 regions-epoch = epoch { $epoch }
 regions-learners = learners { $stores }
-regions-size-limit = Regions split by themselves at { $size }.
-regions-split-at = Split at { $key }
-regions-merge = Merge these two regions
 split-intro = A region is a range of keys with its own Raft group. A split moves the upper part of the range to a new region.
 split-key-label = First key of the new region
 split-new-region = New region

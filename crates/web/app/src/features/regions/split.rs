@@ -94,7 +94,7 @@ pub fn SplitDialog() -> Html {
                     if *can_halve {
                         <Button
                             test_id="split-half"
-                            onclick={dispatch.on(RegionMsg::SplitAt(String::new()))}
+                            onclick={dispatch.on(RegionMsg::SplitInHalf)}
                         >
                             { t.t(key!("split-half")) }
                         </Button>

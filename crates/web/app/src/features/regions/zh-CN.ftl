@@ -1,5 +1,4 @@
 regions-label = 按键排序的 Region。按 Enter 分裂选中的 Region。
-regions-menu = Region 菜单
 regions-description = { $region }，键：{ $range }，{ $status }，epoch { $epoch }
 regions-range = { $start } 到 { $end }
 regions-range-first = { $end } 之前
@@ -10,9 +9,6 @@ regions-no-quorum = 无多数派
 regions-frozen = 已冻结
 regions-epoch = epoch { $epoch }
 regions-learners = Learner { $stores }
-regions-size-limit = Region 达到 { $size } 时会自动分裂。
-regions-split-at = 在 { $key } 处分裂
-regions-merge = 合并这两个 Region
 split-intro = Region 是一段键范围，拥有自己的 Raft 组。分裂会把范围的后一部分交给新的 Region。
 split-key-label = 新 Region 的第一个键
 split-new-region = 新 Region

@@ -1,5 +1,3 @@
-
-
 menu-is-down = the store is down
 menu-is-up = the store is running
 menu-no-partition = there is no partition
@@ -133,7 +131,6 @@ preset-name-etcd = etcd
 group-links = Links
 group-disk = Disk
 group-clock = Clock
-group-crash-later = Scheduled crash
 group-machine = Decommission
 group-network = Network
 group-disks = Disks
@@ -190,9 +187,6 @@ key-pick = select a store
 key-partition = partition the network as drawn
 key-region = previous or next region
 key-message = next message in flight (Shift: previous)
-key-message-deliver = deliver the message now
-key-message-double = duplicate the message
-key-message-drop = drop the message
 key-close = close, cancel or exit the tool
 key-mouse = Double-click a store to crash or restart it. Right-click or long-press for its menu.
 key-present = Presentation view

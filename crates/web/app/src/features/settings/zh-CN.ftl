@@ -1,5 +1,3 @@
-
-
 menu-is-down = 节点未运行
 menu-is-up = 节点正在运行
 menu-no-partition = 现在没有网络分区
@@ -133,7 +131,6 @@ preset-name-etcd = etcd
 group-links = 链路
 group-disk = 磁盘
 group-clock = 时钟
-group-crash-later = 计划宕机
 group-machine = 下线
 group-network = 网络
 group-disks = 磁盘
@@ -187,9 +184,6 @@ key-pick = 选择节点
 key-partition = 按所划的线分区
 key-region = 上一个或下一个 Region
 key-message = 下一个途中的消息；加 Shift 为上一个
-key-message-deliver = 立即送达该消息
-key-message-double = 复制它
-key-message-drop = 丢弃它
 key-close = 关闭、取消、回到选择
 key-mouse = 双击节点可让它宕机或重启；右键或长按打开它的菜单。
 key-present = 演示视图（演讲、投影）

@@ -3,6 +3,7 @@
 use frames::{EntrySummary, steps::StepKind};
 use types::{
     id::{RegionId, StoreId},
+    io::Input,
     raft::{Entry, EntryKind, LogPosition, MessageKind, RaftFact, Role},
     store::{Proposal, RequestId},
     view::{Fact, FactBody, ReadyReport, RegionChange},
@@ -151,9 +152,7 @@ impl Tracer {
             FactBody::Started { .. } if !context.call.is_boot => {
                 let is_split_off = is_effect && self.other_region == Some(region);
                 let by = context.call.inputs.iter().find_map(|delivered| match &delivered.input {
-                    types::io::Input::Message(message)
-                        if message.region == region && !is_split_off =>
-                    {
+                    Input::Message(message) if message.region == region && !is_split_off => {
                         Some(message.body.kind())
                     }
                     _ => None,

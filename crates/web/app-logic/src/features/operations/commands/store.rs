@@ -9,7 +9,7 @@ use i18n::key;
 use types::{id::StoreId, time::ClockRate};
 
 use crate::{
-    Msg, Page,
+    Msg, Overlay, Page,
     commands::{DRAIN_STORE, Definition, DisabledReason, Group, ISOLATE, Toggled, UNDRAIN_STORE},
     features::{inspector::InspectorMsg, side_panel::Tab},
 };
@@ -108,7 +108,7 @@ pub static INJECT_BUG: StoreCommand = StoreCommand {
     allowed_by: Some(Permission::Bugs),
     icon: "shield",
     label: key!("action-inject-bug"),
-    ..Definition::new(|_, store| Ok(Msg::Open(crate::Overlay::StoreMenu(store))))
+    ..Definition::new(|_, store| Ok(Msg::Open(Overlay::StoreMenu(store))))
 };
 
 /// Fills a store's disk, or frees space again.
