@@ -122,12 +122,12 @@ async fn failure_is_notice_only_after_another_action() {
     let request = OperatorRequest::Cancel { region };
     let cancel = Msg::Act(Action::Operator { request });
     let text = perform(&mut page, cancel.clone()).await;
-    assert!(text.contains("no running operator"), "{text}");
+    assert!(text.contains("already in the requested state"), "{text}");
     assert!(!page.has_element(&by("notice")));
 
     page.inject_event(Event::Msg(cancel)).await;
     perform(&mut page, Msg::Act(Action::Heal)).await;
-    assert!(page.text(&by("notice")).contains("no running operator"));
+    assert!(page.text(&by("notice")).contains("already in the requested state"));
 }
 
 #[wasm_bindgen_test]

@@ -185,7 +185,7 @@ async fn region_operations_act_on_column_chosen_by_keyboard() {
 
     page.focus(&region_header(right));
     page.press("Enter").await;
-    page.click(&by("menu-compact")).await;
+    page.click(&tool("compact")).await;
     finish_request(&mut page, right).await;
 
     // A synthetic key press neither types nor submits a form.

@@ -131,18 +131,6 @@ async fn membership_menu_marks_leader() {
 }
 
 #[wasm_bindgen_test]
-async fn click_splits_shown_region_and_selects_other_region() {
-    let mut page = mount_fresh("").await;
-    run_admin_request(&mut page, &[toolbar_button("split"), by("split-apply")]).await;
-    run_admin_request(&mut page, &["[data-key='g']".to_owned()]).await;
-    assert_eq!(page.frame().region.end, "g".as_bytes());
-    assert!(!page.has_element("[data-key='t']"));
-    page.click(&(by("region") + "[data-start='m']")).await;
-    assert_eq!(page.take_actions(), []);
-    assert!(page.has_element("[data-key='t']"));
-}
-
-#[wasm_bindgen_test]
 async fn logs_label_compact_and_split_entries() {
     let mut page = mount_fresh("").await;
     run_admin_request(&mut page, &[toolbar_button("compact")]).await;

@@ -71,9 +71,14 @@ async fn region_bar_only_selects_and_the_menu_merges() {
     page.run_ms(10).await;
     assert_eq!(page.take_actions(), []);
     page.click_more("merge").await;
-    page.run_until(|frame| frame.regions[0].is_frozen.then_some(())).await;
+    // The region is frozen for less than a frame.
+    for _ in 0..200 {
+        if !page.frame().regions[0].is_frozen {
+            page.run_ms(5).await;
+        }
+    }
     assert_eq!(page.data_attr(&by("region"), "status"), "frozen");
-    assert!(page.text(&by("report-title")).contains("is frozen while it merges"));
+    assert!(page.text(&by("report-title")).contains("is merging"));
     page.run_until(|frame| (frame.regions.len() == 1).then_some(())).await;
     let region = page.frame().region.clone();
     assert_eq!((region.id, region.start.len(), region.end.len()), (right, 0, 0));

@@ -1,7 +1,8 @@
 //! Tests of the *Steps* tab, on a replay of the simulated cluster.
 
 use app_logic::{Msg, commands, features::steps::StepsMsg};
-use frames::MessageDetail;
+use frames::{MessageDetail, action::Action};
+use types::{scheduler::OperatorRequest, store::Command};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::page::{Page, by};
@@ -90,4 +91,35 @@ async fn mit_preset_names_the_functions_of_its_course() {
     let mut page = open_steps_of_write("stores=3&preset=mit6824").await;
     go_to(&mut page, "write-log").await;
     assert!(page.text(&by("step-course")).starts_with("In 6.5840: Raft.persist"));
+}
+
+#[wasm_bindgen_test]
+async fn membership_change_opens_at_the_store_that_leaves_or_joins() {
+    let mut page = Page::with_leader("stores=5&scheduler=on").await;
+    page.enable_replays();
+    let (region, store) = (page.frame().region.id, page.followers()[0]);
+    for (request, word) in [
+        (OperatorRequest::RemovePeer { region, store }, "destroyPeer"),
+        (OperatorRequest::AddPeer { region, store }, "maybeCreatePeer"),
+    ] {
+        page.dispatch(Msg::Act(Action::Operator { request })).await;
+        page.run_ms(2_000).await;
+        page.click(&format!("{} {}", by("caption"), by("steps-open"))).await;
+        assert!(current_step(&page).contains(word), "{}", current_step(&page));
+        page.click(&by("home")).await;
+    }
+}
+
+#[wasm_bindgen_test]
+async fn first_write_to_a_moved_key_opens_at_the_rejection() {
+    let mut page = Page::with_leader("stores=3&scheduler=on").await;
+    page.enable_replays();
+    let request = OperatorRequest::Split { region: page.frame().region.id, key: Some("m".into()) };
+    let write = Action::Submit { command: Command::put("x", "1"), via: None };
+    for action in [Action::Operator { request }, write] {
+        page.dispatch(Msg::Act(action)).await;
+        page.run_ms(2_000).await;
+    }
+    page.click(&format!("{} {}", by("caption"), by("steps-open"))).await;
+    assert!(current_step(&page).contains("ErrEpochNotMatch"), "{}", current_step(&page));
 }

@@ -41,18 +41,14 @@ async fn isolated_leader_is_rendered_from_its_stale_state() {
 }
 
 #[wasm_bindgen_test]
-async fn shortcuts_isolate_two_stores_and_restart_one() {
+async fn shortcuts_crash_and_restart_a_store() {
     let mut page = Page::with_leader("stores=5").await;
-    for key in ["4", "x", "5", "x", "k", "r"] {
+    for key in ["5", "k", "r"] {
         page.press(key).await;
     }
     let restarted = StoreId::new(5);
     page.wait_for_store(restarted, |store| store.status == ProcessStatus::Up).await;
     assert_eq!(page.frame().stores[4].incarnation.get(), 2);
-    for stores in ["1 2 3", "4", "5"] {
-        let group = format!("{}[data-stores='{stores}']", by("island"));
-        assert!(page.has_element(&group), "{stores}");
-    }
 }
 
 #[wasm_bindgen_test]

@@ -152,3 +152,15 @@ async fn graphs_report_overload_until_speed_recovers() {
     page.run_ms(3_000).await;
     assert!(!page.has_element(LIMIT));
 }
+
+#[wasm_bindgen_test]
+async fn timeline_fits_the_latest_write() {
+    let mut page = Page::with_leader("stores=3").await;
+    let scale =
+        |page: &Page| page.read(|model| model.timeline.shown_viewport(&model.session).scale(1_000));
+    let usual = scale(&page);
+    page.press("w").await;
+    page.run_ms(500).await;
+    assert_eq!(page.frame().operations.len(), 1, "W writes");
+    assert!(scale(&page) > 5.0 * usual, "{} against {usual}", scale(&page));
+}

@@ -7,8 +7,7 @@ use crate::page::{Page, by};
 
 async fn start_workload(page: &mut Page) {
     page.click(&by("tab-data")).await;
-    page.click(&by("client-more")).await;
-    page.click(&by("do-workload")).await;
+    page.click_more("workload").await;
     page.click(&by("workload-start")).await;
 }
 

@@ -1,8 +1,8 @@
 //! Benchmarks our Raft core against raft-rs (the `raft` crate on crates.io). Both run the same
 //! workloads through the same trait and event loop.
 //!
-//! `cargo xtask bench core` builds this crate natively and for Node.js, runs every case on both, and
-//! computes the ratios and the table. Both implementations share:
+//! `cargo xtask bench core` builds this crate natively and for Node.js, runs every case on both,
+//! and computes the ratios and the table. Both implementations share:
 //!
 //! - the cases and their pass counts, the settings ([`core`]), the allocator and the build profile;
 //! - the event loop and its scheduling order ([`cluster`]);

@@ -62,3 +62,23 @@ async fn url_opens_course_test() -> Result<()> {
     })
     .await
 }
+
+#[tokio::test]
+async fn search_knows_the_words_of_the_labs() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
+        page.wait_for_leader().await?;
+        page.click(&by("search-open")).await?;
+        for word in ["ErrStaleCommand", "ErrEpochNotMatch", "maybeCreatePeer", "6.824"] {
+            page.paste(&by("search-text"), "qqqqqq").await?;
+            until("nothing matches", TIMEOUT, || async {
+                Ok((!page.is_visible(&by("search-hit")).await?).then_some(()))
+            })
+            .await?;
+            page.paste(&by("search-text"), word).await?;
+            page.find(&by("search-hit")).await?;
+        }
+        Ok(())
+    })
+    .await
+}

@@ -1,7 +1,7 @@
 //! Tests of forms that depend on real keyboard focus.
 
 use anyhow::Result;
-use tests::harness::{Page, Selector, by, run_parallel};
+use tests::harness::{by, run_parallel};
 
 use crate::rows::{MULTI_REGION, press, wait_for_leader};
 

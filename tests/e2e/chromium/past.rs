@@ -190,7 +190,8 @@ async fn shown_event(page: &Page) -> Result<u64> {
 /// Moves the scrubber to just before `event`, and steps forward from there.
 async fn rewind_to(page: &Page, event: u64) -> Result<()> {
     while shown_event(page).await? > event {
-        page.find(&by("scrubber")).await?.send_keys(LEFT_KEY).await?;
+        page.find(&by("scrubber")).await?.focus().await?;
+        press(page, LEFT_KEY).await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;
     }
     let mut shown = shown_event(page).await?;

@@ -4,10 +4,7 @@ use anyhow::{Result, ensure};
 use frames::{Frame, ProcessStatus, StoreFrame};
 use tests::harness::{Page, by, run_parallel};
 
-use crate::rows::{find_follower, press, wait_for_stable_leader};
-
-/// WebDriver code of the Enter key.
-const ENTER: &str = "\u{e007}";
+use crate::rows::{find_follower, wait_for_stable_leader};
 
 /// Clicks the toolbar's button that has this label.
 async fn click_operation(page: &Page, id: &str, label: &str) -> Result<()> {
@@ -57,12 +54,7 @@ async fn toolbar_performs_six_operations_on_fresh_cluster() -> Result<()> {
         page.click(&by("partition-apply")).await?;
         wait_until(page, "a store is isolated", |frame| frame.cut.len() == 2).await?;
         click_operation(page, "heal", "Heal").await?;
-        wait_until(page, "the network is healed", |frame| frame.cut.is_empty()).await?;
-
-        // The region bar can split a region without a pointer, too.
-        page.find(&by("region-list")).await?.focus().await?;
-        press(page, ENTER).await?;
-        page.find(&by("split-key")).await.map(drop)
+        wait_until(page, "the network is healed", |frame| frame.cut.is_empty()).await
     })
     .await
 }

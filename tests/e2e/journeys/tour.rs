@@ -63,7 +63,7 @@ async fn follow_readme_tour(pause: Duration) -> Result<()> {
         visitor.click_operation("write").await?;
         page.find(&by("data-cell")).await?;
         visitor.click(&by("steps-open")).await?;
-        visitor.click(&by("steps-close")).await?;
+        visitor.click(&by("home")).await?;
 
         visitor.click_operation("partition").await?;
         visitor.click(&by("partition-apply")).await?;

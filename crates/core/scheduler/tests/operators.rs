@@ -109,7 +109,7 @@ fn moving_leader_replica_transfers_leadership_first() {
 }
 
 #[test]
-fn transferee_must_be_up_to_date_and_reachable() {
+fn transferee_must_be_reachable_and_is_preferably_up_to_date() {
     let request = OperatorRequest::RemovePeer { region: R1, store: store(1) };
     let transfer_to = |rig: &mut Harness| match rig.request_operator(request.clone()).as_slice() {
         [] => None,
@@ -117,17 +117,17 @@ fn transferee_must_be_up_to_date_and_reachable() {
     };
     let mut rig = scheduler_with_five_stores(passive_options());
     let first = OperatorStep::TransferLeader { to: peer(2, 2) };
-    assert_eq!(transfer_to(&mut rig), Some(first));
+    assert_eq!(transfer_to(&mut rig), Some(first.clone()));
     let mut message = heartbeat(&first_region());
     message.pending = vec![PeerId::new(2)];
     rig.send_heartbeat(&message);
     let second = OperatorStep::TransferLeader { to: peer(3, 3) };
     assert_eq!(transfer_to(&mut rig), Some(second));
-    // Store 3 is disconnected and peer 2 is pending, so no peer can take over.
+    // Store 3 is disconnected now, so peer 2 has to catch up and take over.
     rig.now = rig.now.plus(19 * SECOND_US);
     rig.send_store_heartbeats(&[1, 2]);
     rig.now = rig.now.plus(SECOND_US);
-    assert_eq!(transfer_to(&mut rig), None);
+    assert_eq!(transfer_to(&mut rig), Some(first));
 }
 
 #[test]

@@ -9,6 +9,7 @@ use scheduler::{
 use types::{
     id::{RegionId, StoreId},
     io::Input,
+    scheduler::DownPeer,
     scheduler::{
         FromScheduler, OperatorEnd, OperatorReason, OperatorRequest, OperatorStep, RegionHeartbeat,
         SchedulerOptions, StoreState,
@@ -443,6 +444,10 @@ fn balancer_leaves_regions_with_a_silent_peer_alone() {
     let mut cluster =
         MockLeaders::new(Harness::new(passive_options()), regions_on_three_stores(20));
     cluster.silent = vec![store(3)];
+    for heartbeat in cluster.heartbeats.values_mut() {
+        let id = heartbeat.region.peer_on(store(3)).expect("S3 is a member").id;
+        heartbeat.down = vec![DownPeer { id, down_us: 10 * SECOND_US }];
+    }
     for _ in 0..1_801 {
         cluster.run_one_second(&[1, 2, 4]);
     }

@@ -35,8 +35,8 @@ pub(crate) struct Soak {
     /// Shrink each failing run, and print the remaining steps.
     #[arg(long)]
     shrink: bool,
-    /// Inject a bug from `docs/reference/injected-bugs.md` (Raft) or `crates/sim/mutants/PITFALLS.md`
-    /// (stores and the scheduler).
+    /// Inject a bug from `docs/reference/injected-bugs.md` (Raft) or
+    /// `crates/sim/mutants/PITFALLS.md` (stores and the scheduler).
     #[arg(long, value_name = "NAME", value_parser = parse_bug_name)]
     rule: Option<&'static str>,
 }

@@ -23,6 +23,7 @@ use types::{
     settings::{Override, Settings},
     store::ReadMode,
     time::VirtualTime,
+    view::CrashMoment,
 };
 
 use super::{
@@ -91,6 +92,7 @@ impl User {
             8..=13 => drop(self.send_random_request(session)),
             14 if self.destroys_data => self.wipe_or_corrupt_disk(session),
             15 => self.crash_random_stores(session),
+            16 => self.plan_crash(session)?,
             17 => self.toggle_pause(session),
             18 => self.click_in_the_past(session)?,
             19 => self.use_map(session),
@@ -243,6 +245,16 @@ impl User {
         for store in self.random_stores(session) {
             session.click(commands::CRASH.on(store));
         }
+    }
+
+    /// The page has no control for this, but a scenario's script can do it.
+    fn plan_crash(&mut self, session: &mut Session) -> Result<()> {
+        let moments = [CrashMoment::BeforeVote, CrashMoment::AfterAppend, CrashMoment::InSnapshot];
+        let moment = Some(moments[self.rng.index(moments.len())]);
+        if let Some(&store) = self.random_stores(session).first() {
+            session.act(Action::CrashAt { store, moment })?;
+        }
+        Ok(())
     }
 
     /// Pauses or resumes a store. Random clicks would rarely resume a store that they paused.

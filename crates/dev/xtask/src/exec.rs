@@ -195,6 +195,13 @@ mod tests {
     use super::*;
 
     #[test]
+    fn loopback_bypasses_the_proxy() {
+        assert_eq!(with_loopback(None), "localhost,127.0.0.1,::1");
+        assert_eq!(with_loopback(Some(".edu")), ".edu,localhost,127.0.0.1,::1");
+        assert_eq!(with_loopback(Some("*")), "*");
+    }
+
+    #[test]
     fn formats_command_without_directory() {
         let mut command = Command::new("/usr/bin/cargo");
         command.args(["test", "--workspace"]);

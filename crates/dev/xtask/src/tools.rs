@@ -592,7 +592,8 @@ mod tests {
             stand_in::write_program(&dir.join(program), &format!("trunk {version}"))?;
             exec::run(exec::tar(&dir).args(["-czf", name, program]))?;
             let tampered = Archive { url: server.url(name), sha256: hex_digest(b"another file") };
-            assert!(TRUNK.download(&tampered, &dir.join("tampered")).is_err());
+            let result = TRUNK.download(&tampered, &dir.join("tampered"));
+            assert!(result.is_err_and(|error| error.is::<WrongChecksum>()));
             assert!(!dir.join("tampered/bin").exists(), "the archive was unpacked");
 
             let sha256 = hex_digest(&std::fs::read(dir.join(name))?);

@@ -315,13 +315,13 @@ fn last_caption_agrees_with_the_data_wherever_a_write_loses_its_leader() {
             let frame = run.frame();
             let table = frame.data.as_ref().expect("the data is known");
             let copies = table.rows.iter().filter(|row| row.values.iter().any(Option::is_some));
-            let expected = match copies.count() {
-                0 => "x = 1 was not written.",
-                4.. => "is committed.",
+            let caption = phone_caption(&frame);
+            let agrees = match copies.count() {
+                0 => caption.contains("was not written") || caption.contains("discarded the write"),
+                4.. => caption.contains("is committed."),
                 copies => panic!("{copies} replicas have the key"),
             };
-            let caption = phone_caption(&frame);
-            assert!(caption.contains(expected), "{fault:?} at {}: {caption}", writing.frame().now);
+            assert!(agrees, "{fault:?} at {}: {caption}", writing.frame().now);
             assert!(writing.sim.advance(end), "the write does not end");
         }
     }

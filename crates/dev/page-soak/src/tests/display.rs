@@ -177,7 +177,8 @@ fn check_map(session: &Session) -> Result<()> {
             let role = cell.replica.as_ref().map(|replica| replica.role);
             let found = peers.iter().find(|(peer, _)| peer.region.id == cell.region);
             let Some((peer, (_, raft))) = found else {
-                let is_absent = matches!(role, None | Some(ReplicaRole::Pending));
+                let is_absent =
+                    matches!(role, None | Some(ReplicaRole::Pending | ReplicaRole::Unsplit));
                 ensure!(is_absent, "{} has no {cell:?}", row.store);
                 continue;
             };

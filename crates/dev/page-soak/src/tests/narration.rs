@@ -11,6 +11,7 @@ use cluster::{
 use frames::{Frame, action::Action};
 use types::{
     id::{RegionId, StoreId},
+    raft::Preset,
     scheduler::OperatorRequest,
     settings::Settings,
     store::{AdminCommand, AdminRequest, Command},
@@ -194,4 +195,19 @@ fn interrupted_operations_match_transcript() {
         transcript += &(viewer.transcript + "\n");
     }
     assert_golden("captions/interrupted", &transcript);
+}
+
+#[test]
+fn server_of_6824_compacts_alone() {
+    let mut viewer = Viewer::new(Settings { preset: Preset::Mit6824, ..default_settings() });
+    viewer.prepare(write("x", "1"));
+    viewer.prepare(write("x", "2"));
+    let before = viewer.frame();
+    let compact = viewer.ask_leader(AdminCommand::CompactLog { keep: 0 });
+    viewer.prepare(compact);
+    let leader = viewer.leader();
+    for (old, new) in before.stores.iter().zip(&viewer.frame().stores) {
+        assert_eq!(new.last, old.last, "the compaction is not a log entry");
+        assert_eq!(new.truncated != old.truncated, new.id == leader);
+    }
 }

@@ -118,8 +118,10 @@ fn split_waits_until_joint_consensus_ends() -> Result<()> {
     assert!(session.page.cluster().joint().is_some());
     assert!(split_region(&mut session, "m"));
     session.run_ms(1_000)?;
-    let interrupted = AdminState::Interrupted(AdminError::NoQuorum);
-    assert_eq!(session.frame().admin.last().map(|request| request.state), Some(interrupted));
+    let states: Vec<_> = session.frame().admin.iter().map(|request| request.state).collect();
+    assert!(
+        states.ends_with(&[AdminState::Interrupted(AdminError::NoQuorum), AdminState::Waiting])
+    );
     session.notices.clear();
     session.click(commands::START.on(S4));
     wait_for_goals(&mut session, &[voters, Goal::Boundary("m".to_owned())])

@@ -154,6 +154,19 @@ impl Client {
         self.on_leader_reported(from, reply.id, leader, ctx);
     }
 
+    /// Whether `reply` answers a probe of `operation` with the news that its key's region has been
+    /// split or merged.
+    pub(crate) fn is_rerouted_by(&self, operation: OperationId, reply: &Reply) -> bool {
+        if self.operation_for_probe(reply.id) == Some(operation)
+            && let Err(ReplyError::EpochNotMatch { current }) = &reply.result
+            && let Some(cached) = self.routes.find(self.operations[&operation].command().key())
+        {
+            current.first().is_some_and(|region| region.epoch.version > cached.region.epoch.version)
+        } else {
+            false
+        }
+    }
+
     /// Finds the operation that is waiting for the response to a probe.
     fn operation_for_probe(&self, probe: RequestId) -> Option<OperationId> {
         self.operations

@@ -1,8 +1,8 @@
 //! Builds frames: the views of the cluster state that the UI renders.
 
 use frames::{
-    ClientMessage, Frame, MAX_FRAME_OPERATIONS, MessageFrame, OperationFrame, OperationState, Pace,
-    ProcessStatus, StoreFrame, action::AdminOperation,
+    ClientMessage, Frame, MAX_FRAME_OPERATIONS, MessageFrame, OperationFrame, Pace, ProcessStatus,
+    StoreFrame, action::AdminOperation,
 };
 use types::{
     id::{OperationId, RegionId, StoreId},
@@ -13,6 +13,7 @@ use types::{
 use super::{Conductor, UI_CLIENT};
 use crate::{
     admin_tracker::AdminTracker,
+    client::Client,
     projection::Projection,
     queue::Event,
     slot::{ProcessState, Slot},
@@ -108,8 +109,8 @@ impl Conductor {
         self.clients[&UI_CLIENT].operations().next_back().map(|operation| operation.id)
     }
 
-    pub(crate) fn ui_operation_state(&self, operation: OperationId) -> Option<&OperationState> {
-        self.clients[&UI_CLIENT].operation_state(operation)
+    pub(crate) fn ui_client(&self) -> &Client {
+        &self.clients[&UI_CLIENT]
     }
 
     /// The administrative requests that a frame would list, oldest first.

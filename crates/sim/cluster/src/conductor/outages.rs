@@ -22,7 +22,7 @@ impl Conductor {
         })
     }
 
-    /// The one definition of a quorum, for [`frames::RegionFrame::without_quorum`] and for requests.
+    /// The one definition of a quorum, for [`frames::RegionFrame::without_quorum`] and requests.
     pub(super) fn stores_without_quorum(&self, region: RegionId) -> Vec<StoreId> {
         let is_working = |store| self.is_alive(store) && self.slots[&store].pause.is_none();
         let mut stores = self.projection.stores_of_region(region);

@@ -109,6 +109,12 @@ impl RegionFrame {
     pub fn replica_on(&self, store: StoreId) -> Option<&ReplicaFrame> {
         self.replicas.iter().find(|replica| replica.store == store)
     }
+
+    /// Like [`RegionFrame::replica_on`], but `None` until the store has applied the region's split.
+    #[must_use]
+    pub fn created_replica_on(&self, store: StoreId) -> Option<&ReplicaFrame> {
+        self.replica_on(store).filter(|replica| replica.standing != Standing::Unsplit)
+    }
 }
 
 impl Frame {

@@ -23,6 +23,7 @@ use bytes::Bytes;
 use raft::{Instrumented, ProposeError, RawNode, Ready, StepError};
 use serde::Serialize;
 use types::{
+    admin::{AdminReply, AdminState},
     codec,
     disk::DiskImage,
     event::EventId,
@@ -154,7 +155,12 @@ impl Node for GroupNode {
                 }
                 Input::Request(request) => self.handle_request(request, output),
                 Input::Durable(cycle) => self.on_write_persisted(*cycle, cause, output),
-                Input::Admin(request) => self.handle_admin(&request.command),
+                Input::Admin(request) => {
+                    self.handle_admin(&request.command);
+                    // A raw group only passes a command to Raft, and does not follow it up.
+                    let reply = AdminReply { request: cause, state: AdminState::Done };
+                    output.admin_replies.push(reply);
+                }
                 // A raw group cannot switch its Raft rules at runtime.
                 Input::Rules(_) => {}
                 // A raw group has no scheduler, and its settings are fixed.

@@ -249,7 +249,7 @@ mod tests {
     #[test]
     fn only_step_shortcuts_auto_repeat() {
         let model = page_with_selected_store();
-        for (key, repeats) in [("a", false), ("k", false), (" ", false), (".", true)] {
+        for (key, repeats) in [("w", false), ("k", false), (" ", false), (".", true)] {
             let mut press = make_key_press(key, Focus::Page);
             assert!(msg_for_key(&press, &model).is_some(), "{key}");
             press.held = true;

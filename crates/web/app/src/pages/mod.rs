@@ -1,5 +1,5 @@
-//! The layouts that arrange several features. A feature that is a page of its own, such as a figure,
-//! has its layout in its directory.
+//! The layouts that arrange several features. A feature that is a page of its own, such as a
+//! figure, has its layout in its directory.
 
 mod cluster_area;
 mod lesson;

@@ -73,7 +73,7 @@ impl Request {
     pub(super) fn refresh(&mut self, conductor: &Conductor) {
         match self {
             Self::Operation { id, state } => {
-                if let Some(current) = conductor.ui_operation_state(*id) {
+                if let Some(current) = conductor.ui_client().operation_state(*id) {
                     state.clone_from(current);
                 }
             }

@@ -182,7 +182,13 @@ impl Tracer {
         self.on_facts(context);
         self.on_messages(context, is_durable);
         for reply in &call.output.replies {
-            if self.attempts.remove(&reply.id).is_some() {
+            let reroutes = match self.request {
+                Request::Operation { id, .. } => {
+                    context.conductor.ui_client().is_rerouted_by(id, reply)
+                }
+                _ => false,
+            };
+            if self.attempts.remove(&reply.id).is_some() || reroutes {
                 self.add(context, StepKind::Responded(reply.result.clone()));
             }
         }

@@ -1,6 +1,6 @@
 //! The sentences that state what the latest action has changed.
 
-use frames::{Frame, RegionEventKind, action::Action};
+use frames::{Frame, ProcessStatus, RegionEventKind, action::Action};
 use i18n::{format::display_bytes, key, message};
 use types::{
     data::DataKey,
@@ -51,11 +51,11 @@ impl Report<'_> {
     }
 
     fn describe_restart(self, store: StoreId) -> Caption {
-        match find_store(self.frame, store) {
-            Some(found) if crate::cluster::is_alive(&found.status) => {
-                Caption::new(store_message(key!("caption-restarted"), store))
+        match find_store(self.frame, store).map(|found| &found.status) {
+            None | Some(ProcessStatus::Crashed | ProcessStatus::Stopped(_)) => {
+                self.describe_request()
             }
-            _ => self.describe_request(),
+            Some(_) => Caption::new(store_message(key!("caption-restarted"), store)),
         }
     }
 

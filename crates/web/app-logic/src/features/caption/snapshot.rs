@@ -32,9 +32,10 @@ pub(super) fn describe_transfer(frame: &Frame) -> Option<Caption> {
         })
         .chain(behind)
         .find(|store| {
-            crate::cluster::is_alive(&store.status)
-                && store.status != ProcessStatus::Paused
-                && !store.disk_full
+            matches!(
+                store.status,
+                ProcessStatus::Starting | ProcessStatus::Up | ProcessStatus::Late
+            ) && !store.disk_full
                 && are_connected(frame, leader.id, store.id)
         })?;
     let compacted = leader.truncated.index;

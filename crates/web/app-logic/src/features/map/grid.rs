@@ -100,7 +100,7 @@ impl MapRow {
         Self {
             store: id,
             status: store.status.clone(),
-            replicas: frame.regions.iter().filter(|entry| entry.replica_on(id).is_some()).count(),
+            replicas: frame.regions.iter().filter_map(|entry| entry.created_replica_on(id)).count(),
             side: frame.cut.iter().position(|side| side.contains(&id)),
             has_blocked_links: frame.blocked.iter().any(|(from, _)| *from == id),
             cells: frame

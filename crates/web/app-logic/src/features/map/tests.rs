@@ -139,6 +139,8 @@ fn cells_show_each_stores_own_state() {
 fn partition_stops_only_regions_without_majority_on_any_side() {
     let mut frame = two_regions();
     frame.cut = vec![stores(&[1, 2, 4]), stores(&[3]), stores(&[5])];
+    frame.regions[0].without_quorum = stores(&[3, 5]);
+    frame.regions[1].without_quorum = stores(&[1, 2, 3, 4, 5]);
     let grid = RegionGrid::new(&frame, CellDetail::Keys);
     assert_eq!(grid.without_quorum(), [R2]);
     let notes = [1, 3].map(|store| replica(&grid, store, R1).and_then(|replica| replica.note));

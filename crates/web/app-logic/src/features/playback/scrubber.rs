@@ -126,8 +126,7 @@ mod tests {
 
     #[test]
     fn newer_term_covers_stale_leader() {
-        let periods =
-            [leadership(1, 1, Some(6)), leadership(2, 4, Some(7)), leadership(3, 8, None)];
+        let periods = [leadership(1, 1, None), leadership(2, 4, Some(7)), leadership(3, 8, None)];
         let starts: Vec<_> = segments(&periods, seconds(0), seconds(9))
             .iter()
             .map(|segment| (segment.begin.get() / 1_000_000, segment.term.map(Term::get)))

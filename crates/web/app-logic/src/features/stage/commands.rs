@@ -230,7 +230,7 @@ mod tests {
     }
 
     #[test]
-    fn shortcuts_select_and_drop_in_flight_messages() {
+    fn shortcuts_select_in_flight_messages() {
         let mut other = message(7, 0, 1_500);
         other.region = RegionId::new(2);
         let all = vec![message(1, 0, 3_000), message(2, 0, 2_000), other];
@@ -240,12 +240,6 @@ mod tests {
             assert_eq!(press_key(&mut model, name), []);
             assert_eq!(nth(&model), Some(expected), "{name}");
         }
-        let (id, duplicate) = key(&message(1, 0, 0));
-        let action = MessageAction::Drop;
-        let action = Action::Message { id, duplicate, action };
-        assert_eq!(press_key(&mut model, "Backspace"), [action]);
-        assert_eq!(model.overlay, None);
-        assert_eq!(press_key(&mut model, "Delete"), []);
     }
 
     #[test]

@@ -172,7 +172,7 @@ fn chips(store: &StoreFrame, frame: &Frame) -> Vec<ReplicaChip> {
         return Vec::new();
     }
     let chip = |entry: &RegionFrame| {
-        let is_leader = entry.replica_on(store.id)?.role == Some(Role::Leader);
+        let is_leader = entry.created_replica_on(store.id)?.role == Some(Role::Leader);
         let region = entry.region.id;
         Some(ReplicaChip { region, color: region_color(frame, region), is_leader })
     };

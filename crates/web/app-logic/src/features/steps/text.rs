@@ -96,6 +96,8 @@ pub(crate) fn title(step: &Step) -> Message {
         StepKind::Overwritten { at } => about_entry(key!("steps-overwritten"), at),
         StepKind::ReadConfirmed { .. } => say(key!("steps-read-confirmed")),
         StepKind::Responded(Ok(_)) => say(key!("steps-responded")),
+        StepKind::Responded(Err(ReplyError::StaleCommand { .. })) => say(key!("steps-stale")),
+        StepKind::Responded(Err(ReplyError::EpochNotMatch { .. })) => say(key!("steps-epoch")),
         StepKind::Responded(Err(error)) => {
             message!(say(key!("steps-rejected")), reason = variants::describe_reply_error(error))
         }

@@ -7,7 +7,7 @@ use frames::{
     steps::{Step, StepKind, Steps, Subject},
 };
 use protocol::{OtherRun, ReplayError, ReplayJob, ReplayResult, Run, lesson::Inside};
-use types::{id::StoreId, raft::LogPosition, store::AdminCommand};
+use types::{id::StoreId, raft::LogPosition, store::AdminCommand, store::ReplyError};
 
 use super::{Crash, OpenSubject, Stepper, text::title};
 use crate::{
@@ -265,17 +265,15 @@ fn key_step(steps: &Steps) -> Option<usize> {
         StepKind::Started(_) => {
             matches!(steps.subject, Subject::Action { action: Action::Start { .. }, .. })
         }
-        StepKind::Responded(Err(error)) => matches!(
-            error,
-            types::store::ReplyError::StaleCommand { .. }
-                | types::store::ReplyError::EpochNotMatch { .. }
-        ),
+        StepKind::Responded(Err(error)) => {
+            matches!(error, ReplyError::StaleCommand { .. } | ReplyError::EpochNotMatch { .. })
+        }
         _ => false,
     })
 }
 
-/// The store whose steps are listed without a [`key_step`]: the receiver of a requested snapshot, or else the
-/// store that proposed the last entry.
+/// The store whose steps are listed without a [`key_step`]: the receiver of a requested snapshot,
+/// or else the store that proposed the last entry.
 fn main_store(steps: &Steps) -> Option<StoreId> {
     if let Subject::Action { action: Action::Admin { request, .. }, .. } = &steps.subject
         && let AdminCommand::SendSnapshot { .. } = request.command

@@ -447,6 +447,31 @@ mod tests {
     }
 
     #[test]
+    fn repeated_event_follows_what_happened_in_between() {
+        let mut frame = frame(3);
+        frame.facts = vec![
+            role_fact(5, 1, Role::Candidate),
+            role_fact(4, 2, Role::Follower),
+            role_fact(5, 3, Role::Candidate),
+        ];
+        let mut feed = Feed::default();
+        feed.record(&frame);
+        let times: Vec<_> = feed.lines.iter().map(|line| line.at.get()).collect();
+        assert_eq!(times, [3, 2]);
+    }
+
+    #[test]
+    fn actions_survive_a_reload() {
+        let mut before = Feed::default();
+        before.record_action(VirtualTime::new(1), &Action::Heal, &[]);
+        let mut after = Feed::default();
+        after.push_line(VirtualTime::new(2), What::Reloaded);
+        after.restore_actions(before.saved_actions());
+        let lines: Vec<_> = after.lines.iter().map(|line| &line.what).collect();
+        assert_eq!(lines, [&What::Reloaded, &before.lines[0].what]);
+    }
+
+    #[test]
     fn empty_configuration_is_not_listed() {
         let is_shown = |voters| {
             let conf_state = ConfState::from_voters(voters);

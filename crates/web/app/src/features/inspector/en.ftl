@@ -69,8 +69,6 @@ row-deleted = deleted
 row-added = added
 row-changed = changed
 
-data-note = As of applied index { $index }.
-
 query-no-such-store = { $store } does not exist.
 query-silent = { $store } is not responding.
 query-disk = The disk cannot be read: { $reason }
@@ -90,11 +88,8 @@ badge-simulated-explained = All stores of this cluster run in one web worker.
 badge-recording = recording
 badge-recording-explained = This is a replay of a recorded run.
 section-raft = Raft details
-section-log = Log entries
-section-data = Keys and values
 section-regions = Regions
 section-process = Process
-section-commands = Actions and bugs
 heading-followers = Followers
 field-ticks = { $elapsed } of { $ticks } ticks
 field-transactions = disk transactions/s

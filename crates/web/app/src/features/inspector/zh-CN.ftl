@@ -69,8 +69,6 @@ row-deleted = 已删除
 row-added = 已新增
 row-changed = 已修改
 
-data-note = 截至应用索引 { $index }。
-
 query-no-such-store = 没有 { $store }。
 query-silent = { $store } 没有响应。
 query-disk = 无法读取磁盘：{ $reason }
@@ -90,11 +88,8 @@ badge-simulated-explained = 此集群的所有节点都在同一个 Web Worker �
 badge-recording = 录制
 badge-recording-explained = 这是一次已录制运行的回放。
 section-raft = Raft 详情
-section-log = 日志条目
-section-data = 键与值
 section-regions = Region
 section-process = 进程
-section-commands = 操作与 Bug
 heading-followers = Follower
 field-ticks = { $elapsed } / { $ticks } tick
 field-transactions = 磁盘事务/秒

@@ -124,13 +124,18 @@ pub(super) fn ElectionWarning() -> Html {
     let dispatch = use_dispatch();
     let warning = *use_selector(election_warning);
     let (is_dismissed, onclose) = use_dismissal(warning);
+    // Only the network and the disks can change while a cluster runs.
+    let form = match warning {
+        Some(types::settings::ElectionWarning::TimeoutTooLong { .. }) => Overlay::NewCluster,
+        _ => Overlay::Settings,
+    };
     html! {
         if let Some(warning) = warning.filter(|_| !is_dismissed) {
             <Notice icon="warn" test_id="banner-no-leader" {onclose}>
                 <p>{ t.translate(&variants::describe_election_warning(warning)) }</p>
                 <div class="notice__actions">
                     <Button small=true test_id="banner-change"
-                        onclick={dispatch.on(Msg::Open(Overlay::NewCluster))}>
+                        onclick={dispatch.on(Msg::Open(form))}>
                         { t.t(key!("banner-change")) }
                     </Button>
                 </div>

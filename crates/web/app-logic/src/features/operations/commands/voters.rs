@@ -139,7 +139,7 @@ mod tests {
     #[test]
     fn voter_change_by_keyboard_pauses_in_joint_config() {
         let mut model = open_page(frame_with_three_voters(None));
-        press_key(&mut model, "j");
+        model.update(Event::Msg(Msg::Run(CHANGE_VOTERS.command())), 0.0);
         assert_eq!(
             change_voters_action(&model.session, &model.stage),
             Err(DisabledReason::SameVoters)
