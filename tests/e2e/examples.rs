@@ -199,7 +199,7 @@ async fn element_leaves_its_host_alone() -> Result<()> {
         for (name, value, shown) in [
             ("src", "javascript:parent.ran=true//", ".figure"),
             ("symptom", "no leader", "dialog[open]"),
-            ("stores", "99", ".blocking-screen"),
+            ("scenario", "missing.toml", ".blocking-screen"),
         ] {
             let set =
                 format!("document.querySelector('#election').setAttribute('{name}', '{value}')");

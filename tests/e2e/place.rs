@@ -11,7 +11,10 @@ use types::{
     store::{AdminCommand, AdminRequest},
 };
 
-use crate::{chromium::lessons::wait_for_lesson_step, clusters::wait_until_saved, rows::press};
+use crate::{
+    chromium::lessons::wait_for_lesson_step, clusters::wait_until_saved, rows::press,
+    rows::run_from_search,
+};
 
 async fn reload_page(page: &Page) -> Result<()> {
     page.session.driver.refresh().await?;
@@ -35,7 +38,7 @@ async fn paused_joint_consensus_survives_reloads() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("&replicas=3").await?;
         page.put("kept", "1").await?;
-        crate::rows::run_from_search(&page, CHANGE_VOTERS.id).await?;
+        run_from_search(&page, CHANGE_VOTERS.id).await?;
         page.find(&by("voters-apply")).await?;
         press(&page, "1245\u{e007}").await?;
         page.find(&by("joint")).await?;

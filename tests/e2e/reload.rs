@@ -229,6 +229,8 @@ async fn orphaned_disks_are_wiped_only_on_confirmation() -> Result<()> {
         ensure!(!disk.rows(&page).await?.is_empty());
 
         page.click(&by("blocked-new")).await?;
+        // The form keeps the old cluster unless the user says otherwise.
+        page.click(&by("keep-cluster")).await?;
         page.click(&by("dialog-apply")).await?;
         page.wait_until_open().await?;
         page.wait_for_leader().await?;

@@ -4,6 +4,7 @@
 use std::collections::BTreeSet;
 
 use anyhow::{Result, ensure};
+use app_logic::commands::CHANGE_VOTERS;
 use frames::{Frame, ProcessStatus, StoreFrame, action::Action};
 use protocol::BUILT_IN_SCENARIOS;
 use serde_json::{Value, json};
@@ -17,6 +18,7 @@ use types::raft::Role;
 use crate::{
     chromium::scenarios::open_scenario,
     replica_reads::{crash_all, read_from_replica, write_without_follower},
+    rows::run_from_search,
     rows::{click_store_menu, press, wait_for_stable_leader},
 };
 
@@ -146,7 +148,9 @@ async fn visit_joint_consensus(
     };
     page.wait_for_frame("all stores follow one leader", is_converged).await?;
     page.pause().await?;
-    for key in ["j", "4", "5"] {
+    run_from_search(page, CHANGE_VOTERS.id).await?;
+    page.find(&by("voters-apply")).await?;
+    for key in ["4", "5"] {
         press(page, key).await?;
     }
     page.find(&by("voters-apply")).await?;

@@ -10,7 +10,7 @@ use frames::{
 };
 use protocol::Run;
 use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
-use types::{id::StoreId, scheduler::OperatorRequest, store::Command};
+use types::{event::EventId, id::StoreId, scheduler::OperatorRequest, store::Command};
 
 use crate::{
     clusters::{LONG_TIMEOUTS, elect_leader, wait_until_saved},
@@ -183,12 +183,17 @@ async fn compare_replay_with_live(count: usize) -> Result<()> {
     .await
 }
 
-async fn shown_event(page: &Page) -> Result<u64> {
-    Ok(read_view_state(page).await?["event"].parse()?)
+fn event_of(state: &ViewState) -> Result<EventId> {
+    let (segment, seq) = state["event"].split_once('.').context("not an event ID")?;
+    Ok(EventId { segment: segment.parse()?, seq: seq.parse()? })
+}
+
+async fn shown_event(page: &Page) -> Result<EventId> {
+    event_of(&read_view_state(page).await?)
 }
 
 /// Moves the scrubber to just before `event`, and steps forward from there.
-async fn rewind_to(page: &Page, event: u64) -> Result<()> {
+async fn rewind_to(page: &Page, event: EventId) -> Result<()> {
     while shown_event(page).await? > event {
         page.find(&by("scrubber")).await?.focus().await?;
         press(page, LEFT_KEY).await?;
@@ -208,7 +213,7 @@ async fn rewind_to(page: &Page, event: u64) -> Result<()> {
 async fn check_replayed_view_states(page: &Page, phases: &[Vec<ViewState>]) -> Result<()> {
     let present = page.frame().await?.event.to_string();
     for moments in phases.iter().rev() {
-        rewind_to(page, moments[0]["event"].parse()?).await?;
+        rewind_to(page, event_of(&moments[0])?).await?;
         wait_for_view_state(page, &moments[0]).await?;
         for moment in &moments[1..] {
             step_forward(page).await?;

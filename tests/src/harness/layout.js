@@ -117,7 +117,9 @@ for (let node = walker.nextNode(); node; node = walker.nextNode()) {
     const canUnfold =
       element.closest('.caption--clipped .caption__detail') &&
       part.clippedBy?.matches('.caption__window');
-    const isReachable = canUnfold || (hasEllipsis && hasTitle);
+    // A log cell leaves out a value that does not fit, and keeps it in its tooltip.
+    const isLeftOut = element.matches('.logs__value') && part.bottom - part.top < 3;
+    const isReachable = canUnfold || ((hasEllipsis || isLeftOut) && hasTitle);
     if (part.clippedBy && !isReachable && !element.closest(MOVING_ELEMENTS)) {
       problems.add(`cut by ${describe(part.clippedBy)}: ${what}`);
     }

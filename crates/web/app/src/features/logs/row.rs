@@ -100,7 +100,9 @@ fn OverwrittenRow(OverwrittenRowProps { row, columns }: &OverwrittenRowProps) ->
         let label = row.overwritten_label(index, columns)?;
         Some(html! {
             <del class="logs__cell logs__cell--overwritten" data-testid="cell-overwritten">
-                <span class="logs__command">{ command_parts(&t.format_arg(&label)) }</span>
+                <span class="logs__command" title={t.format_arg(&label)}>
+                    { command_parts(&t.format_arg(&label)) }
+                </span>
             </del>
         })
     };

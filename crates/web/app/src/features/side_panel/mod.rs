@@ -104,7 +104,7 @@ fn TabContent(&TabContentProps { tab }: &TabContentProps) -> Html {
     // The key makes each tab start scrolled to its top.
     html! {
         <div key={tab.name()} id={CONTENT_ID} class="side-panel__content" role="tabpanel"
-            aria-label={t.t(tab.label())} data-scrolls="">
+            tabindex="0" aria-label={t.t(tab.label())} data-scrolls="">
             { content }
         </div>
     }
