@@ -16,7 +16,7 @@ fn read_file(path: &Path) -> String {
 
 /// Returns the variable names that each Fluent message uses, keyed by message key.
 fn message_variables(lang: Lang) -> BTreeMap<String, BTreeSet<String>> {
-    let file = read_file(&repo_path(&format!("www/locales/checker.{}.ftl", lang.tag())));
+    let file = read_file(&repo_path(&format!("crates/lab/locales/checker.{}.ftl", lang.tag())));
     // Continuation lines start with a space or a closing brace.
     let file = file.replace("\n ", " ").replace("\n}", "}");
     let name = |rest: &str| rest.split(' ').next().map(str::to_owned);
@@ -70,12 +70,20 @@ fn deviations_and_topics_have_advice() {
 #[test]
 fn titles_have_no_backticks() {
     for lang in Lang::ALL {
-        let path = format!("www/locales/checker.{}.ftl", lang.tag());
+        let path = format!("crates/lab/locales/checker.{}.ftl", lang.tag());
         let file = read_file(&repo_path(&path));
         for (key, text) in file.lines().filter_map(|line| line.split_once(" = ")) {
             let prefix = key.split('-').next();
             let is_title = matches!(prefix, Some("contract" | "deviation" | "rule" | "tester"));
             assert!(!is_title || key.ends_with("advice") || !text.contains('`'), "{key}");
         }
+    }
+}
+
+#[test]
+fn page_does_not_redefine_a_key() {
+    let page = read_file(&repo_path("crates/lab/locales/page.en.ftl"));
+    for key in message_variables(Lang::En).keys() {
+        assert!(!page.contains(&format!("\n{key} =")), "{key}");
     }
 }

@@ -175,13 +175,13 @@ fn describe_change(
     let term = state.term;
     let is_new = before.role != after.role || before.term != after.term;
     Some(match after.role {
-        Role::Leader if is_new => (message!("event-leads", server, term), Field::Leads),
+        Role::Leader if is_new => (message!("event-elected", server, term), Field::Leads),
         Role::Candidate if is_new => (message!("event-campaign", server, term), Field::Term),
         Role::Follower if before.role == Role::Leader => {
-            (message!("event-steps-down", server, term), Field::Leads)
+            (message!("event-deposed", server, term), Field::Leads)
         }
         Role::Leader if after.commit > before.commit => {
-            (message!("event-commits", server, index = after.commit?), Field::Commit)
+            (message!("event-committed", server, index = after.commit?), Field::Commit)
         }
         _ => return None,
     })
