@@ -426,7 +426,7 @@ impl Tool {
                 )
             })?;
         let mut command = exec::command(python);
-        command.args(["-m", "pip", "install", "--no-deps", "--only-binary", ":all:"]);
+        command.args(["-m", "pip", "install", "--only-binary", ":all:"]);
         command.arg("--target").arg(dir);
         command.arg(format!("{}=={}", self.name, self.version));
         Ok(command)

@@ -127,10 +127,13 @@ impl Conductor {
     fn turn_of(&self, request: &TrackedRequest) -> Turn {
         let region = request.regions().first().and_then(|region| self.region_state(*region));
         let leader = region.as_ref().and_then(|region| {
-            region.leader.filter(|leader| !region.without_quorum.contains(leader))
+            region
+                .leader
+                .filter(|leader| self.is_up(*leader) && !region.without_quorum.contains(leader))
         });
         // The leader may have changed while the request waited.
-        let follows_leader = request.phase() == Phase::Waiting && !request.is_for_scheduler();
+        let follows_leader =
+            request.phase() == Phase::Waiting && !request.is_for_scheduler() && region.is_some();
         if !follows_leader && let Some(error) = self.absence(request.owner()) {
             return Turn::Refuse(error);
         }
