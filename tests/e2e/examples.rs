@@ -199,7 +199,7 @@ async fn element_leaves_its_host_alone() -> Result<()> {
         for (name, value, shown) in [
             ("src", "javascript:parent.ran=true//", ".figure"),
             ("symptom", "no leader", "dialog[open]"),
-            ("scenario", "missing.toml", ".blocking-screen"),
+            ("speed", "nonsense", ".blocking-screen"),
         ] {
             let set =
                 format!("document.querySelector('#election').setAttribute('{name}', '{value}')");
