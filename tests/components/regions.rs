@@ -59,7 +59,8 @@ async fn split_form_adds_region_to_key_space() {
 
 #[wasm_bindgen_test]
 async fn region_bar_only_selects_and_the_menu_merges() {
-    let mut page = mount_with_keys("replicas=3").await;
+    // Slow links keep the region frozen for longer than a frame.
+    let mut page = mount_with_keys("replicas=3&latency_ms_min=40&latency_ms_max=40").await;
     page.press("s").await;
     page.click(&by("split-apply")).await;
     wait_for_split(&mut page).await;
@@ -71,14 +72,9 @@ async fn region_bar_only_selects_and_the_menu_merges() {
     page.run_ms(10).await;
     assert_eq!(page.take_actions(), []);
     page.click_more("merge").await;
-    // The region is frozen for less than a frame.
-    for _ in 0..200 {
-        if !page.frame().regions[0].is_frozen {
-            page.run_ms(5).await;
-        }
-    }
+    page.run_until(|frame| frame.regions[0].is_frozen.then_some(())).await;
     assert_eq!(page.data_attr(&by("region"), "status"), "frozen");
-    assert!(page.text(&by("report-title")).contains("is merging"));
+    assert!(page.text(&by("report-title")).contains("is frozen while it merges"));
     page.run_until(|frame| (frame.regions.len() == 1).then_some(())).await;
     let region = page.frame().region.clone();
     assert_eq!((region.id, region.start.len(), region.end.len()), (right, 0, 0));

@@ -8,7 +8,6 @@ use crate::{Causes, Log};
 /// not find its field in the student's code.
 ///
 /// The checkers replace the whole state with each state event, so an omitted value becomes unknown.
-/// Playback calls [`Self::update`] instead, which keeps the last known value.
 #[derive(Debug, Clone, Default)]
 pub struct ServerState {
     /// The current term.
