@@ -35,7 +35,8 @@ async fn read_when_quiet(cluster: &LiveCluster) -> Databases {
         let is_idle = frame.stores.iter().all(|store| store.writes_per_second == 0);
         let is_flushed = frame.stores.iter().all(|store| store.writing.is_none());
         // A worker takes real time to start, which can be many virtual seconds.
-        let has_started = frame.stores.iter().all(|store| store.status != ProcessStatus::Starting);
+        let has_started = frame.stores.iter().all(|store| store.status != ProcessStatus::Starting)
+            && frame.scheduler == Some(ProcessStatus::Up);
         (is_idle && is_flushed && has_started && frame.now.since(start) > QUIET_US)
             .then(|| frame.stores.clone())
     };
