@@ -162,7 +162,9 @@ fn check_map(session: &Session) -> Result<()> {
     let grid = RegionGrid::new(session.frame(), CellDetail::Keys);
     for row in &grid.rows {
         if row.status == ProcessStatus::Crashed {
-            let is_idle = |role| matches!(role, ReplicaRole::OnDisk | ReplicaRole::Missing);
+            let is_idle = |role| {
+                matches!(role, ReplicaRole::OnDisk | ReplicaRole::Missing | ReplicaRole::Unsplit)
+            };
             let mut replicas = row.cells.iter().flat_map(|cell| &cell.replica);
             ensure!(replicas.all(|replica| is_idle(replica.role)), "it is down: {row:?}");
         }
