@@ -1,6 +1,6 @@
 //! The life cycle of administrative requests.
 //!
-//! Whoever executes a request owns its result: the scheduler, or the region's leader. The conductor
+//! The scheduler or the region's leader executes a request and owns its result. The conductor
 //! delivers requests in turn (`conductor/admin.rs`), names obstacles, and settles the requests on
 //! which nobody works anymore (`conductor/outcomes.rs`).
 
@@ -56,7 +56,7 @@ impl Phase {
         }
     }
 
-    /// What the user is told.
+    /// The state that the page shows.
     pub(crate) const fn state(self) -> AdminState {
         match self {
             Self::Waiting => AdminState::Waiting,
