@@ -3,7 +3,12 @@
 use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 
-use crate::{id::StoreId, raft::LogIndex, store::ColumnFamily};
+use crate::{
+    disk::{DiskImage, RowKey},
+    id::StoreId,
+    raft::LogIndex,
+    store::ColumnFamily,
+};
 
 /// The maximum length of [`Excerpt::start`].
 pub const MAX_EXCERPT_BYTES: usize = 32;
@@ -69,13 +74,29 @@ pub struct KeyChange {
     pub value: Option<Excerpt>,
 }
 
-/// A report about the data that a peer has in memory.
+/// A report about the data that a peer has in memory, or that its store has on disk.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum DataReport {
+    /// The pairs of all regions on the disk from which the store has started. Its memory can
+    /// already differ, because a start applies the entries that are known to be committed.
+    OnDisk(Vec<KeyChange>),
     /// All pairs of the peer, after a start, a split or a snapshot.
     Replaced(Vec<KeyChange>),
     /// The changes since the previous report, oldest first.
     Changed(Vec<KeyChange>),
     /// The peer has offered a snapshot with these contents.
     SnapshotSent { to: StoreId, last: LogIndex, contents: Box<DataSummary> },
+}
+
+impl DataReport {
+    /// Lists the data rows of `image`.
+    #[must_use]
+    pub fn on_disk(image: &DiskImage) -> Self {
+        let pairs = image.rows.iter().filter_map(|row| {
+            let RowKey::Data { cf, key } = row.key.clone() else { return None };
+            let value = Some(Excerpt::new(&row.value.bytes));
+            Some(KeyChange { key: DataKey { key, cf }, value })
+        });
+        Self::OnDisk(pairs.collect())
+    }
 }

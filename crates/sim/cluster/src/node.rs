@@ -14,11 +14,13 @@ use raftstore::{RuleRegistry, Store, image::MemoryDisk};
 use scheduler::{Scheduler, rules::Rules as SchedulerRules};
 use serde::Serialize;
 use types::{
+    data::DataReport,
     disk::{DiskImage, DiskWrite},
     event::EventId,
     id::{Cycle, StoreId},
     io::{BootConfig, Envelope, Output, Stop},
     time::StoreTime,
+    view::{Fact, FactBody},
 };
 
 use crate::{progress_probe, round::StoreRequest};
@@ -121,6 +123,12 @@ impl Node for Server {
         let mut store =
             Store::boot_with_registry(config, rule_registries.stores, image, now, event, output)?;
         store.report_data(output);
+        output.facts.push(Fact {
+            cause: event,
+            waited_for: None,
+            region: config.first_region.id,
+            body: FactBody::Data(DataReport::on_disk(image)),
+        });
         Ok(Self::Store(Box::new(store)))
     }
 

@@ -54,20 +54,28 @@ struct ReplicaData {
 
 impl StoreData {
     fn on_report(&mut self, region: RegionId, report: DataReport) {
-        let replica = self.replicas.entry(region).or_default();
-        let changes = match report {
+        match report {
+            DataReport::OnDisk(pairs) => self.disk.keys.apply(pairs),
             DataReport::Replaced(pairs) => {
+                let replica = self.replicas.entry(region).or_default();
                 replica.keys = Keys::default();
-                pairs
+                replica.keys.apply(pairs);
             }
             DataReport::Changed(changes) => {
+                let replica = self.replicas.entry(region).or_default();
                 replica.last_written = changes.last().map(|change| change.key.clone());
-                changes
+                replica.keys.apply(changes);
             }
-            DataReport::SnapshotSent { .. } => return,
-        };
-        for change in changes {
-            replica.keys.set(change.key, change.value);
+            DataReport::SnapshotSent { .. } => {}
+        }
+    }
+
+    /// Replaces the data in memory with what is on disk.
+    fn revert_to_disk(&mut self) {
+        let mut in_memory = std::mem::take(&mut self.replicas);
+        for (region, keys) in self.disk.keys_by_region() {
+            let last_written = in_memory.remove(&region).and_then(|replica| replica.last_written);
+            self.replicas.insert(region, ReplicaData { keys, last_written });
         }
     }
 }
@@ -84,13 +92,13 @@ impl Projection {
         }
     }
 
-    /// Takes a store's memory after its boot as the contents of its disk. The earlier writes do not
+    /// Takes a store's peers after its boot as the peers on its disk. The earlier writes do not
     /// determine those, because a crash can discard an output and keep its write.
     pub(super) fn sync_disk_after_boot(&mut self, store: StoreId) {
         let Some(data) = self.data.stores.get_mut(&store) else { return };
-        for (region, replica) in &data.replicas {
+        for region in data.replicas.keys() {
             if let Some(peer) = self.regions.get(region).and_then(|view| view.peers.get(&store)) {
-                data.disk.add_loaded(peer, &replica.keys);
+                data.disk.add_loaded(peer);
             }
         }
     }
@@ -152,10 +160,6 @@ impl ClusterData {
         };
         data.is_running = false;
         data.open_write = None;
-        let mut in_memory = std::mem::take(&mut data.replicas);
-        for (region, keys) in data.disk.keys_by_region() {
-            let last_written = in_memory.remove(&region).and_then(|replica| replica.last_written);
-            data.replicas.insert(region, ReplicaData { keys, last_written });
-        }
+        data.revert_to_disk();
     }
 }

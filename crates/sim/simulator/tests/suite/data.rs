@@ -96,6 +96,25 @@ fn crash_loses_unflushed_data() {
 }
 
 #[test]
+fn entries_applied_at_start_are_not_shown_as_on_disk() {
+    let (mut sim, leader) = cluster_with_leader(1);
+    write(&mut sim, "x", "1");
+    // This write persists the commit index of the first.
+    write(&mut sim, "y", "2");
+    crash(&mut sim, leader);
+    start_store(&mut sim, leader);
+    while key_count(&frame(&mut sim), leader) == Some(0) {
+        sim.run_ms(1);
+    }
+
+    crash(&mut sim, leader);
+    assert_eq!(key_count(&frame(&mut sim), leader), Some(0));
+    sim.reload();
+    run_checked(&mut sim, 100, 50);
+    assert_eq!(key_count(&frame(&mut sim), leader), Some(0));
+}
+
+#[test]
 fn crashed_stores_show_their_disks_after_reload() {
     let (mut sim, _) = cluster_with_leader(2);
     write(&mut sim, "x", "1");

@@ -17,7 +17,7 @@ use super::{PeerProjection, keys::Keys};
 #[derive(Debug, Clone, Default)]
 pub(super) struct Disk {
     /// As on the real disk, all regions share one key space.
-    keys: Keys,
+    pub(super) keys: Keys,
     pub(super) peers: SortedMap<RegionId, DiskPeer>,
     applied: SortedMap<RegionId, LogIndex>,
 }
@@ -30,9 +30,8 @@ pub(super) struct DiskPeer {
 
 impl Disk {
     /// Adds a peer that the store has just loaded.
-    pub(super) fn add_loaded(&mut self, peer: &PeerProjection, keys: &Keys) {
+    pub(super) fn add_loaded(&mut self, peer: &PeerProjection) {
         let Some(region) = peer.region.clone() else { return };
-        self.keys.add_all(keys);
         self.applied.insert(region.id, peer.frame.flushed);
         self.peers.insert(region.id, DiskPeer { region, standing: peer.standing() });
     }
@@ -54,7 +53,7 @@ impl Disk {
         }
     }
 
-    fn put(&mut self, row: &Row) {
+    pub(super) fn put(&mut self, row: &Row) {
         let bytes = &row.value.bytes;
         match &row.key {
             RowKey::Data { cf, key } => {

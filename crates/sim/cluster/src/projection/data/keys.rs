@@ -6,7 +6,7 @@ use bytes::Bytes;
 use frames::Median;
 use raftstore::Pairs;
 use types::{
-    data::{DataKey, DataSummary, Excerpt, PairExcerpt},
+    data::{DataKey, DataSummary, Excerpt, KeyChange, PairExcerpt},
     sorted::SortedMap,
     store::ColumnFamily,
 };
@@ -31,12 +31,9 @@ impl Keys {
         self.families.get(&key.cf)?.get(&key.key)
     }
 
-    pub(super) fn add_all(&mut self, other: &Self) {
-        if self.families.is_empty() {
-            return self.clone_from(other);
-        }
-        for (cf, key, value) in other.pairs() {
-            self.set(DataKey { key: key.clone(), cf }, Some(value.clone()));
+    pub(super) fn apply(&mut self, changes: Vec<KeyChange>) {
+        for change in changes {
+            self.set(change.key, change.value);
         }
     }
 

@@ -11,7 +11,7 @@ use types::{
     io::{BootConfig, Output},
     raft::RaftFact,
     time::{StoreClock, StoreTime},
-    view::FactBody,
+    view::{Fact, FactBody},
 };
 
 use super::{PeerProjection, Projection, StoreData};
@@ -26,27 +26,27 @@ impl Projection {
         }
         let mut output = Output::default();
         let booted = Store::boot(config, image, StoreTime::ZERO, EventId::default(), &mut output);
-        let Ok(mut booted) = booted else { return };
-        booted.report_data(&mut output);
+        if booted.is_err() {
+            return;
+        }
 
         let mut data = StoreData::default();
-        for fact in output.facts {
-            match fact.body {
-                FactBody::Data(report) => data.on_report(fact.region, report),
-                // The other facts are about what the store would do next, such as campaigning.
-                FactBody::Started { .. } | FactBody::Raft(RaftFact::ConfChanged { .. }) => {
-                    let peer = data.reopened.entry(fact.region);
-                    let peer = peer.or_insert_with(|| PeerProjection::new(store));
-                    peer.apply_fact(&fact.body, &StoreClock::default(), &self.store_of);
-                }
-                _ => {}
-            }
+        // The other facts are about what the store would do next, such as campaigning.
+        let is_loaded = |fact: &&Fact| {
+            matches!(
+                fact.body,
+                FactBody::Started { .. } | FactBody::Raft(RaftFact::ConfChanged { .. })
+            )
+        };
+        for fact in output.facts.iter().filter(is_loaded) {
+            let peer =
+                data.reopened.entry(fact.region).or_insert_with(|| PeerProjection::new(store));
+            peer.apply_fact(&fact.body, &StoreClock::default(), &self.store_of);
         }
-        for (region, replica) in &data.replicas {
-            if let Some(peer) = data.reopened.get(region) {
-                data.disk.add_loaded(peer, &replica.keys);
-            }
+        for row in &image.rows {
+            data.disk.put(row);
         }
+        data.revert_to_disk();
         self.data.stores.insert(store, data);
         for row in image.rows.iter().filter(|row| matches!(row.key, RowKey::RaftLog { .. })) {
             self.on_row(store, row);
