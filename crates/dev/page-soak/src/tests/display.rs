@@ -29,7 +29,7 @@ use types::{
     id::{PeerId, StoreId},
     raft::{ConfState, LogIndex, Role},
     store::Command,
-    view::PeerView,
+    view::{PeerView, SnapshotState},
 };
 
 use crate::session::Session;
@@ -143,7 +143,10 @@ fn check_data_table(session: &Session, replicas: &[Replica]) -> Result<()> {
         ensure!(row.applied == Some(state.applied.get()), "wrong applied index: {row:?}");
         let Contents::Cells(cells) = &row.contents else {
             let shown = &session.frame().region;
-            ensure!(!state.data.iter().any(|(_, key, _)| shown.contains(key)), "no data: {row:?}");
+            let has_keys = state.data.iter().any(|(_, key, _)| shown.contains(key));
+            // An installation starts by deleting the old keys, although they stay in memory.
+            let is_installing = matches!(state.snapshot, SnapshotState::Applying { .. });
+            ensure!(!has_keys || is_installing, "no data: {row:?}");
             continue;
         };
         for (column, cell) in view.columns.iter().zip(cells) {

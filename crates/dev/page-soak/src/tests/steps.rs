@@ -55,12 +55,21 @@ fn expectations(session: &Session) -> [Vec<Expectation>; 2] {
         .iter()
         .rev()
         .filter_map(|request| {
-            let nth = actions.iter().position(|(_, action)| *action == request.action)?;
+            let nth =
+                actions.iter().position(|(_, action)| is_listed_as(action, &request.action))?;
             let (at, action) = actions.remove(nth);
             Some(Expectation { action, at, ending: StepKind::RequestEnded(request.state) })
         })
         .collect();
     [operations, requests]
+}
+
+/// A request that waited is listed with the leader that finally received it.
+fn is_listed_as(sent: &Action, listed: &Action) -> bool {
+    match (sent, listed) {
+        (Action::Admin { request, .. }, Action::Admin { request: listed, .. }) => request == listed,
+        _ => sent == listed,
+    }
 }
 
 /// Checks the steps of a few random operations of one seed, and returns their number.
