@@ -7,6 +7,7 @@ use frames::{
 };
 use types::{
     raft::{MessageKind, Preset},
+    store::ReplyError,
     view::RegionChange,
 };
 
@@ -59,6 +60,8 @@ const APPLY: Job = job("HandleRaftReady", "StateMachine.DoOp", "raftstore/src/pe
 const FLUSH: Job = job("HandleRaftReady", "", "raftstore/src/store/write.rs");
 const READ: Job = job("", "", "raftstore/src/peer/read.rs");
 const RESPOND: Job = job("Callback.Done", "rsm.Submit", "raftstore/src/peer/apply.rs");
+const CHECK_EPOCH: Job =
+    job("util.CheckRegionEpoch", "", "raftstore/src/apply.rs").shown_in("region-split");
 const GENERATE: Job =
     job("PeerStorage.Snapshot", "Persister.ReadSnapshot", "raftstore/src/peer/snapshot/send.rs")
         .shown_in("inside-snapshot");
@@ -91,7 +94,7 @@ const ELECT: Job =
 const START: Job = job("Raftstore.loadPeers", "Raft.readPersist", "raftstore/src/boot.rs")
     .shown_in("persistent-state");
 
-pub(super) const JOBS: [Job; 26] = [
+pub(super) const JOBS: [Job; 27] = [
     ACCEPT,
     ASK_FOR_IDS,
     PROPOSE,
@@ -105,6 +108,7 @@ pub(super) const JOBS: [Job; 26] = [
     FLUSH,
     READ,
     RESPOND,
+    CHECK_EPOCH,
     GENERATE,
     TRANSFER,
     INSTALL,
@@ -165,6 +169,7 @@ fn job_of(step: &Step, steps: &Steps) -> Option<Job> {
         StepKind::Acknowledged { .. } | StepKind::Committed { .. } => COMMIT,
         StepKind::Applied { .. } => APPLY,
         StepKind::ReadConfirmed { .. } => READ,
+        StepKind::Responded(Err(ReplyError::EpochNotMatch { .. })) => CHECK_EPOCH,
         StepKind::Responded(_) => RESPOND,
         StepKind::SnapshotGenerated { .. } => GENERATE,
         StepKind::Compacted { .. } => COMPACT,
