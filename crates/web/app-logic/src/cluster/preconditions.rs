@@ -73,9 +73,11 @@ impl<'a> Cluster<'a> {
     }
 
     pub(crate) fn ensure_leader_has_quorum(self, leader: StoreId) -> Result<(), DisabledReason> {
-        let all = self.stores();
-        let group = self.active_partition().iter().find(|group| group.contains(&leader));
-        if self.has_quorum(group.unwrap_or(&all)) { Ok(()) } else { Err(DisabledReason::NoQuorum) }
+        if self.frame.is_some_and(|frame| frame.reaches_quorum(leader)) {
+            Ok(())
+        } else {
+            Err(DisabledReason::NoQuorum)
+        }
     }
 
     /// Checks that the cluster supports membership changes.

@@ -1,18 +1,14 @@
 //! The voters of the shown region. During joint consensus there are two voter sets, and elections
 //! and commits need a majority of each.
 
-use frames::{ProcessStatus, StoreFrame};
+use frames::StoreFrame;
 use types::{
     id::StoreId,
     joint::JointVoters,
     raft::{LogIndex, Role},
 };
 
-use crate::cluster::{
-    Cluster, is_alive, is_majority,
-    log::{Slot, slot},
-    store_state,
-};
+use crate::cluster::{Cluster, is_alive, is_majority, store_state};
 
 /// Progress toward the two majorities of a joint configuration.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -59,18 +55,6 @@ impl<'a> Cluster<'a> {
         self.reported_region()?.joint.as_ref()
     }
 
-    /// For the old and the new configuration, the number of running voters in `stores` and the
-    /// total number of voters. Returns `None` outside joint consensus.
-    #[must_use]
-    pub fn running_joint_voter_counts(self, stores: &[StoreId]) -> Option<[(usize, usize); 2]> {
-        let joint = self.joint()?;
-        Some([&joint.old, &joint.new].map(|voters| {
-            let mut here = stores.to_vec();
-            here.retain(|store| voters.contains(store));
-            (self.count_running_voters(&here), voters.len())
-        }))
-    }
-
     /// The pending commit or election during joint consensus, and its progress.
     #[must_use]
     pub fn joint_progress(self) -> Option<JointProgress> {
@@ -97,7 +81,7 @@ impl<'a> Cluster<'a> {
             }),
             (None, Some(leader)) => (JointSubject::Entry(leader.last.index), &|voter| {
                 self.store(voter)
-                    .is_some_and(|store| has_persisted(store, leader, leader.last.index))
+                    .is_some_and(|store| store.has_persisted(leader, leader.last.index))
             }),
             (None, None) => return None,
         };
@@ -120,7 +104,7 @@ impl<'a> Cluster<'a> {
             let holders = voters
                 .iter()
                 .filter_map(|voter| self.store(*voter))
-                .filter(|store| has_persisted(store, leader, index));
+                .filter(|store| store.has_persisted(leader, index));
             !is_majority(holders.count(), voters.len())
         };
         Some((lacks(&joint.old), lacks(&joint.new)))
@@ -135,15 +119,6 @@ impl<'a> Cluster<'a> {
         let votes =
             |store: &&StoreId| region.peer_on(**store).is_some() && !self.is_learner(**store);
         stores.iter().filter(votes).count()
-    }
-
-    /// Whether the running voters among `stores` form a quorum.
-    #[must_use]
-    pub fn has_quorum(self, stores: &[StoreId]) -> bool {
-        match self.running_joint_voter_counts(stores) {
-            Some(sets) => sets.iter().all(|(votes, total)| is_majority(*votes, *total)),
-            None => self.count_running_voters(stores) >= self.quorum(),
-        }
     }
 
     /// The number of running voters of the shown region among `stores`.
@@ -177,17 +152,4 @@ impl<'a> Cluster<'a> {
         stores.sort();
         stores
     }
-}
-
-/// Whether the disk of `store` has the leader's entry at `index`.
-fn has_persisted(store: &StoreFrame, leader: &StoreFrame, index: LogIndex) -> bool {
-    let term = |store| match slot(store, index) {
-        Slot::Entry(entry) => Some(entry.term),
-        Slot::Compacted | Slot::Missing => None,
-    };
-    let is_present = slot(store, index) == Slot::Compacted || term(store) == term(leader);
-    is_present
-        && store.durable >= index
-        && store.status != ProcessStatus::Starting
-        && store.peer.is_some()
 }

@@ -212,7 +212,9 @@ pub(super) fn cut_off_leader(page: &Page) -> Result<Action, DisabledReason> {
         return Err(DisabledReason::LastStore);
     }
     stores.sort_by_key(|store| *store < leader);
-    let size = (1..stores.len().div_ceil(2)).rfind(|size| cluster.has_quorum(&stores[*size..]));
+    let is_quorum =
+        |side| page.session.frame().is_some_and(|frame| frame.quorum_among(side).is_reached());
+    let size = (1..stores.len().div_ceil(2)).rfind(|size| is_quorum(&stores[*size..]));
     let (minority, majority) = stores.split_at(size.unwrap_or(1));
     let sorted = |side: &[StoreId]| {
         let mut side = side.to_vec();

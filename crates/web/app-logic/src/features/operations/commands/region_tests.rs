@@ -282,6 +282,18 @@ fn crash_or_start_applies_to_scheduler() {
 }
 
 #[test]
+fn commands_use_the_quorum_of_the_frame() {
+    let mut frame = frame_with_two_regions();
+    assert_eq!(open_page(frame.clone()).cluster().ensure_leader_has_quorum(S1), Ok(()));
+    // Blocked links can do this while every store runs, and without a partition.
+    for region in &mut frame.regions {
+        region.without_quorum = vec![S1];
+    }
+    let refusal = open_page(frame).cluster().ensure_leader_has_quorum(S1);
+    assert_eq!(refusal, Err(DisabledReason::NoQuorum));
+}
+
+#[test]
 fn only_stores_with_a_peer_count_as_voters() {
     let model = open_page(frame_with_two_regions());
     assert_eq!(model.cluster().count_voters(&[S1, S2, S4]), 2);
@@ -292,11 +304,11 @@ fn only_stores_with_a_peer_count_as_voters() {
 fn down_or_paused_stores_do_not_count_for_quorum() {
     for status in [ProcessStatus::Crashed, ProcessStatus::Paused] {
         let mut frame = frame_with_two_regions();
-        assert!(open_page(frame.clone()).cluster().has_quorum(&[S1, S2]));
+        assert!(frame.quorum_among(&[S1, S2]).is_reached());
         let store = frame.stores.iter_mut().find(|store| store.id == S2);
         store.expect("S2 should exist").status = status;
+        assert!(!frame.quorum_among(&[S1, S2]).is_reached());
         let model = open_page(frame);
-        assert!(!model.cluster().has_quorum(&[S1, S2]));
         assert_eq!(
             (model.cluster().count_running_voters(&[S1, S2]), model.cluster().voter_count()),
             (1, 3)

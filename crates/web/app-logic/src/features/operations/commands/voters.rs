@@ -48,9 +48,7 @@ pub fn change_voters_action(session: &Session, stage: &Stage) -> Result<Action, 
     if chosen == old {
         return Err(DisabledReason::SameVoters);
     }
-    if !session.cluster().has_quorum(&session.cluster().stores()) {
-        return Err(DisabledReason::NoQuorum);
-    }
+    session.cluster().ensure_leader_has_quorum(leader)?;
     // The region could neither complete nor revert a change to voters that cannot start.
     let stores = session.frame().into_iter().flat_map(|frame| &frame.stores);
     let corrupt = stores.filter(|store| store.is_corrupt && chosen.contains(&store.id));
@@ -200,13 +198,13 @@ mod tests {
             store.last = LogPosition { index: LogIndex::new(last), term: Term::new(6) };
             (store.durable, store.commit) = (LogIndex::new(last), LogIndex::new(7));
         }
-        let model = open_page(frame);
+        let model = open_page(frame.clone());
         for (group, has) in [
             (&store_ids([1, 2, 3])[..], false),
             (&store_ids([3, 4, 5]), false),
             (&store_ids([2, 3, 4]), true),
         ] {
-            assert_eq!(model.cluster().has_quorum(group), has, "{group:?}");
+            assert_eq!(frame.quorum_among(group).is_reached(), has, "{group:?}");
         }
         let last = LogIndex::new(8);
         assert_eq!(model.cluster().missing_majorities(last), Some((false, true)));
