@@ -7,7 +7,7 @@ use cluster::{
 use frames::ProcessStatus;
 use mutants::RULE_REGISTRIES;
 use scenario::{
-    RunError, Scenario,
+    Changes, Run, RunError, Scenario,
     bug::{DemoError, DemoRun, run_demo},
     check, run,
 };
@@ -15,6 +15,8 @@ use teach_types::demo::{BUG_DEMO_FILES, BUG_DEMOS};
 use types::{disk::RowKey, id::StoreId, io::Stop};
 
 use harness::searches::map_on_two_threads;
+
+use crate::{files, replica_reads::execute};
 
 /// No condition can test the effect of this bug, which is a row on disk.
 const BUG_WITH_EFFECT_ON_DISK: &str = "apply_state_not_deleted";
@@ -111,4 +113,22 @@ fn panicking_bug_stops_only_its_store_in_a_replay() {
 fn bug_without_file_has_no_demo() {
     let result = run_demo("read_without_lease", true, RULE_REGISTRIES);
     assert!(matches!(result, Err(DemoError::Unknown(_))));
+}
+
+/// The answer to the follow-up question of `region-split`.
+#[test]
+fn misplaced_key_is_in_one_replica_of_the_new_region_after_a_restart() {
+    let lesson = parse("region-split", &files::read("lessons/region-split.toml"));
+    let settings = lesson.settings(&Changes::new()).expect("invalid settings");
+    let mut run = Run::new(settings, RULE_REGISTRIES);
+    for line in &lesson.before {
+        run.execute(line).expect("the line failed");
+    }
+    execute(&mut run, "inject key_range_not_checked_on_apply into S1, heal, run 2 s");
+
+    let frame = execute(&mut run, "crash S1, restart S1, run 1 s");
+    let replicas = frame.regions[1].replicas.iter();
+    let keys: Vec<u64> = replicas.flat_map(|replica| &replica.data).map(|data| data.keys).collect();
+    assert_eq!(keys, [1, 0, 0]);
+    execute(&mut run, "stale-get p via S1, get(p) = 2");
 }

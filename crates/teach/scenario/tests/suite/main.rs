@@ -12,6 +12,7 @@ mod inside;
 mod instructions;
 mod paper;
 mod replica_reads;
+mod requests;
 mod scenarios;
 #[cfg(not(target_arch = "wasm32"))]
 mod schema;

@@ -17,7 +17,7 @@ use types::{
 };
 
 /// Runs the lines, which are separated by `, `, and returns the last frame.
-fn execute(run: &mut Run, script: &str) -> Frame {
+pub(crate) fn execute(run: &mut Run, script: &str) -> Frame {
     for text in script.split(", ") {
         let line = Line::try_from(text.to_owned()).expect("invalid line");
         let result = run.execute(&line);

@@ -1,0 +1,62 @@
+//! Reported scripts in which a fault and a second request meet, under the request oracle.
+
+use mutants::RULE_REGISTRIES;
+use scenario::{Changes, Line, Run, Scenario};
+use simulator::RequestOracle;
+use types::time::US_PER_MS;
+
+/// Runs the comma-separated lines of `script` on five stores, of which S1 leads.
+fn play(replicas: u64, script: &str) {
+    let script = format!("campaign S1, leads(S1), run 1 s, {script}");
+    let lines: Vec<&str> = script.split(", ").collect();
+    let settings = format!(r#"{{ preset = "raft", scheduler = "on", replicas = {replicas} }}"#);
+    let file = format!("settings = {settings}\nbefore = {lines:?}");
+    let scenario = Scenario::read("case", &file).expect("invalid script");
+
+    let settings = scenario.settings(&Changes::new()).expect("invalid settings");
+    let mut run = Run::new(settings, RULE_REGISTRIES);
+    let mut oracle = RequestOracle::default();
+    for line in &scenario.before {
+        let ms = match line {
+            Line::Run(us) => us / US_PER_MS,
+            line => run.execute(line).map(|()| 0).expect("the line failed"),
+        };
+        assert_eq!(oracle.run_ms(run.sim_mut(), ms), Ok(()));
+    }
+}
+
+#[test]
+fn added_store_that_crashed_stays_after_a_transfer() {
+    play(
+        3,
+        "add S4 via scheduler, run 50 ms, crash S4, run 20 ms, restart S4, \
+         transfer S2 via scheduler, run 20 s, leads(S2), members(R1) = S1 S2 S3 S4",
+    );
+}
+
+#[test]
+fn splits_without_a_majority_both_happen() {
+    play(
+        5,
+        "crash S1 S2 S3, split m, run 300 ms, split e, run 300 ms, restart S1 S2 S3, run 8 s, \
+         regions = 3",
+    );
+}
+
+#[test]
+fn new_leader_is_removed() {
+    play(
+        5,
+        "put a = 1, run 1 s, compact S1, run 1 s, transfer S2, leads(S2), \
+         remove S2 via scheduler, run 3 s, members(R1) = S1 S3 S4 S5",
+    );
+}
+
+#[test]
+fn split_does_not_wait_for_a_paused_leader() {
+    play(
+        5,
+        "put a = 1, run 1 s, compact S1, pause S1, run 2 s, split m, run 2 s, \
+         regions = 2 within 1 ms",
+    );
+}
