@@ -1,4 +1,4 @@
-//! Tests of the playback bar: play, speed, *Run until…* and the scrubber.
+//! Tests of the playback bar: play, speed and the scrubber.
 
 use app_logic::Effect;
 use frames::action::Action;

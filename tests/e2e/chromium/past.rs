@@ -194,7 +194,8 @@ async fn shown_event(page: &Page) -> Result<EventId> {
 
 /// Moves the scrubber to just before `event`, and steps forward from there.
 async fn rewind_to(page: &Page, event: EventId) -> Result<()> {
-    while shown_event(page).await? > event {
+    // If the scrubber stopped at `event`, it could already show the action that follows it.
+    while shown_event(page).await? >= event {
         page.find(&by("scrubber")).await?.focus().await?;
         press(page, LEFT_KEY).await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;

@@ -130,5 +130,6 @@ fn misplaced_key_is_in_one_replica_of_the_new_region_after_a_restart() {
     let replicas = frame.regions[1].replicas.iter();
     let keys: Vec<u64> = replicas.flat_map(|replica| &replica.data).map(|data| data.keys).collect();
     assert_eq!(keys, [1, 0, 0]);
-    execute(&mut run, "stale-get p via S1, get(p) = 2");
+    // The client learns about the new region from a store without the bug.
+    execute(&mut run, "stale-get p via S2, run 2 s, stale-get p via S1, get(p) = 2");
 }
