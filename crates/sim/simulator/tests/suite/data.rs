@@ -98,20 +98,21 @@ fn crash_loses_unflushed_data() {
 #[test]
 fn entries_applied_at_start_are_not_shown_as_on_disk() {
     let (mut sim, leader) = cluster_with_leader(1);
+    // A store that catches up saves an entry together with its commit index, before applying it.
+    let behind = follower(&sim, leader);
+    crash(&mut sim, behind);
     write(&mut sim, "x", "1");
-    // This write persists the commit index of the first.
-    write(&mut sim, "y", "2");
-    crash(&mut sim, leader);
-    start_store(&mut sim, leader);
-    while key_count(&frame(&mut sim), leader) == Some(0) {
-        sim.run_ms(1);
+    sim.run_ms(200);
+    for _ in 0..2 {
+        start_store(&mut sim, behind);
+        assert!(sim.run_until_condition(2_000, |sim| key_count(&frame(sim), behind) == Some(1)));
+        crash(&mut sim, behind);
+        assert_eq!(key_count(&frame(&mut sim), behind), Some(0));
     }
 
-    crash(&mut sim, leader);
-    assert_eq!(key_count(&frame(&mut sim), leader), Some(0));
     sim.reload();
     run_checked(&mut sim, 100, 50);
-    assert_eq!(key_count(&frame(&mut sim), leader), Some(0));
+    assert_eq!(key_count(&frame(&mut sim), behind), Some(0));
 }
 
 #[test]
