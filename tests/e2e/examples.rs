@@ -176,9 +176,10 @@ async fn wait_in_frame(page: &Page, element: &str, condition: &str) -> Result<()
             return Ok(None);
         };
         frame.enter_frame().await?;
-        let holds: bool = page.eval(&format!("return Boolean({condition})"), &[]).await?;
+        // Firefox returns nothing if the new frame leaves its initial document during the script.
+        let holds: Option<bool> = page.eval(&format!("return Boolean({condition})"), &[]).await?;
         driver.enter_default_frame().await?;
-        Ok(holds.then_some(()))
+        Ok((holds == Some(true)).then_some(()))
     })
     .await
 }
