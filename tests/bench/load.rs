@@ -71,7 +71,7 @@ const SPLIT_REGIONS: &str = "
     const text = (bytes) => String.fromCharCode(...bytes);
     const boundary = (nth) => 'k' + String(nth * 1000 / a[0]).padStart(3, '0');
     const boundaries = Array.from({ length: a[0] - 1 }, (_, nth) => boundary(nth + 1));
-    const pending = admin.filter(({ state }) => state === 'Pending')
+    const pending = admin.filter(({ state }) => state === 'Pending' || state === 'Waiting')
         .map(({ action }) => action.Operator?.request.Split?.region);
     for (const { region } of regions) {
         const [start, end] = [text(region.start), text(region.end)];
