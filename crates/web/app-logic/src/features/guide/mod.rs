@@ -71,8 +71,10 @@ impl Guide {
 
     /// Ticks off the steps that have happened, in whichever way the user performed them.
     fn record(&mut self, frame: &Frame) {
-        for step in Step::ALL.into_iter().filter(|step| step.has_happened(frame)) {
-            self.tick(step);
+        for step in Step::ALL {
+            if step.has_happened(frame, &self.done) {
+                self.tick(step);
+            }
         }
     }
 

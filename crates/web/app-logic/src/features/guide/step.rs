@@ -1,7 +1,7 @@
 //! The steps of the guide: what performs each, and how to tell that it has happened.
 
 use frames::{
-    ActionReport, Frame, OperationState, RegionEventKind,
+    Frame, OperationState, ProcessStatus, RegionEventKind, StoreFrame,
     action::{Action, AdminOperation},
 };
 use i18n::{Key, key};
@@ -11,10 +11,10 @@ use types::{admin::AdminState, id::StoreId, raft::Role, store::AdminCommand};
 use super::GuideMsg;
 use crate::{
     Msg, Page,
-    commands::STEPS,
+    cluster::split_keys::suggested_split_key,
     commands::{
         COMPACT, CRASH, DisabledReason, HEAL, PARTITION, REMOVE_PEER, SEND_SNAPSHOT, SPLIT, START,
-        WRITE,
+        STEPS, WRITE, next_write, split_action,
     },
 };
 
@@ -95,20 +95,20 @@ impl Step {
         }
     }
 
-    /// Whether the step has happened by the time of `frame`.
-    pub(super) fn has_happened(self, frame: &Frame) -> bool {
+    /// Whether the step has happened by the time of `frame`. This depends on the state, and not on
+    /// the latest action, because several actions can fall between two frames.
+    pub(super) fn has_happened(self, frame: &Frame, done: &[Self]) -> bool {
         use RegionEventKind::{MembersChanged, SnapshotInstalled, Split};
 
-        let latest = frame.latest_action.as_ref();
+        let mut crashed =
+            frame.stores.iter().filter(|store| store.status == ProcessStatus::Crashed);
         let mut events = frame.region_events.iter().map(|event| &event.kind);
         match self {
             Self::Write => count_writes(frame) > 0,
             Self::Inside => false,
-            Self::Crash => latest.is_some_and(is_crash_of_follower),
+            Self::Crash => crashed.any(is_follower),
             Self::Partition => frame.cut.len() > 1,
-            Self::Heal => {
-                latest.is_some_and(|latest| latest.before.cut.len() > 1 && frame.cut.len() <= 1)
-            }
+            Self::Heal => done.contains(&Self::Partition) && frame.cut.len() <= 1,
             Self::WriteMore => count_writes(frame) >= WRITES_FOR_SPLIT,
             // Not the event, because the first membership change also compacts an entry.
             Self::Compact => frame.admin.iter().any(is_completed_compaction),
@@ -135,11 +135,7 @@ impl Step {
             Self::Split => {
                 SPLIT.command().availability(page)?;
                 let frame = page.session.frame().ok_or(DisabledReason::NotOpen)?;
-                crate::commands::split_action(
-                    page.cluster(),
-                    &crate::cluster::split_keys::suggested_split_key(frame),
-                )
-                .map(Msg::Act)
+                split_action(page.cluster(), &suggested_split_key(frame)).map(Msg::Act)
             }
         }
     }
@@ -149,19 +145,14 @@ fn write(page: &Page, count: usize) -> Result<Msg, DisabledReason> {
     WRITE.command().availability(page)?;
     let mut writes = Vec::new();
     for skipped in 0..count {
-        writes.push(Msg::Act(Action::Submit {
-            command: crate::commands::next_write(page, skipped)?,
-            via: None,
-        }));
+        writes.push(Msg::Act(Action::Submit { command: next_write(page, skipped)?, via: None }));
     }
     Ok(GuideMsg::Perform(writes).into())
 }
 
-fn is_crash_of_follower(latest: &ActionReport) -> bool {
-    let Action::Crash { store } = latest.action else {
-        return false;
-    };
-    latest.before.peer_on(store).is_some_and(|peer| peer.role != Role::Leader)
+/// After a reload, only its vote for itself shows that a crashed store was the leader.
+fn is_follower(store: &StoreFrame) -> bool {
+    store.peer.is_some() && store.leader.or(store.vote) != Some(store.id)
 }
 
 fn has_two_leaders(page: &Page) -> bool {
@@ -198,7 +189,12 @@ fn cause_snapshot(page: &Page) -> Result<Msg, DisabledReason> {
 fn last_follower(page: &Page) -> Result<StoreId, DisabledReason> {
     let cluster = page.cluster();
     let leader = cluster.region_leader()?;
-    let follower = cluster.voting_stores().into_iter().rfind(|store| *store != leader);
+    // Right after healing, the old leader has not stepped down yet.
+    let follower = cluster
+        .voting_stores()
+        .into_iter()
+        .filter(|store| *store != leader)
+        .max_by_key(|store| cluster.store(*store).is_some_and(is_follower));
     follower.ok_or(DisabledReason::OnlyPeer)
 }
 

@@ -1,25 +1,16 @@
-use frames::{
-    ActionReport, BeforeAction, PeerBefore, ProcessStatus, RegionEvent, RegionEventKind,
-    action::Action,
-};
+use frames::{ProcessStatus, RegionEvent, RegionEventKind, action::Action};
 use types::{id::StoreId, raft::LogIndex};
 
 use super::{step::cut_off_leader, *};
-use crate::{commands::tests::open_page, features::map::StageMode, fixtures::frame};
+use crate::{
+    commands::{CRASH, tests::open_page},
+    features::map::StageMode,
+    fixtures::frame,
+};
 
 fn with_crashed(index: usize) -> Frame {
     let mut frame = frame(2_000);
     frame.stores[index].status = ProcessStatus::Crashed;
-    let peers = frame.stores.iter().filter_map(|store| PeerBefore::new(store, frame.region.epoch));
-    frame.latest_action = Some(ActionReport {
-        action: Action::Crash { store: frame.stores[index].id },
-        at: frame.now,
-        region: frame.region.id,
-        request: None,
-        operation: None,
-        before: BeforeAction { peers: peers.collect(), ..Default::default() },
-        other_elections: Vec::new(),
-    });
     frame
 }
 
@@ -30,6 +21,24 @@ fn crash_of_a_follower_completes_its_step() {
     assert_eq!(guide.done, [], "S1 is the leader");
     guide.record(&with_crashed(1));
     assert_eq!(guide.done, [Step::Crash]);
+}
+
+#[test]
+fn healing_counts_even_if_the_next_action_precedes_the_next_frame() {
+    let mut guide = Guide::default();
+    let cut = vec![vec![StoreId::new(1)], (2..=5).map(StoreId::new).collect()];
+    guide.record(&Frame { cut, ..frame(1_000) });
+    guide.record(&with_crashed(1));
+    assert_eq!(guide.done, [Step::Partition, Step::Heal, Step::Crash]);
+}
+
+#[test]
+fn crash_step_spares_a_leader_that_has_not_stepped_down() {
+    let mut frame = frame(1_000);
+    frame.stores[4].leader = Some(StoreId::new(5));
+    let model = open_page(frame);
+    let expected = CRASH.on(StoreId::new(4)).availability(&model);
+    assert_eq!(Step::Crash.action(&model), expected);
 }
 
 #[test]
