@@ -12,8 +12,9 @@ use types::{
 };
 
 use crate::{
-    chromium::lessons::wait_for_lesson_step, clusters::wait_until_saved, rows::press,
-    rows::run_from_search,
+    chromium::lessons::wait_for_lesson_step,
+    clusters::wait_until_saved,
+    rows::{press, run_from_search},
 };
 
 async fn reload_page(page: &Page) -> Result<()> {

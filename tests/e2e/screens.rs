@@ -18,8 +18,7 @@ use types::raft::Role;
 use crate::{
     chromium::scenarios::open_scenario,
     replica_reads::{crash_all, read_from_replica, write_without_follower},
-    rows::run_from_search,
-    rows::{click_store_menu, press, wait_for_stable_leader},
+    rows::{click_store_menu, press, run_from_search, wait_for_stable_leader},
 };
 
 /// WebDriver code of the Escape key.

@@ -15,8 +15,7 @@ use types::{
     event::EventId,
     id::{ClientId, Cycle, Incarnation, PeerId, RegionId, StoreId},
     io::{BootConfig, Delivered, Envelope, Input, Output, Stop, StoreOptions},
-    raft::Message,
-    raft::{AppendResult, LogIndex, MessageBody, Role},
+    raft::{AppendResult, LogIndex, Message, MessageBody, Role},
     scheduler::{OperatorStep, ToScheduler},
     settings::Settings,
     store::{

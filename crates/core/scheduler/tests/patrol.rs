@@ -9,10 +9,9 @@ use scheduler::{
 use types::{
     id::{RegionId, StoreId},
     io::Input,
-    scheduler::DownPeer,
     scheduler::{
-        FromScheduler, OperatorEnd, OperatorReason, OperatorRequest, OperatorStep, RegionHeartbeat,
-        SchedulerOptions, StoreState,
+        DownPeer, FromScheduler, OperatorEnd, OperatorReason, OperatorRequest, OperatorStep,
+        RegionHeartbeat, SchedulerOptions, StoreState,
     },
     store::Region,
 };

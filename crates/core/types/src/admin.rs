@@ -7,8 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::{
     event::EventId,
-    id::RegionId,
-    id::{StoreId, number},
+    id::{RegionId, StoreId, number},
     raft::Term,
 };
 

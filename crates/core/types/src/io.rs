@@ -5,8 +5,7 @@ use std::sync::Arc;
 use serde::{Deserialize, Serialize};
 
 use crate::{
-    admin::AdminReply,
-    admin::LeaderActivity,
+    admin::{AdminReply, LeaderActivity},
     disk::{DiskWrite, Table},
     event::EventId,
     id::{Cycle, Incarnation, RegionId, StoreId},

@@ -23,9 +23,9 @@ use types::{
     event::EventId,
     id::{Cycle, PeerId, RegionId, StoreId},
     joint::JointVoters,
-    raft::Term,
     raft::{
-        ConfState, EntryBrief, LogIndex, LogPosition, MessageKind, RaftFact, Role, VoteVerdict,
+        ConfState, EntryBrief, LogIndex, LogPosition, MessageKind, RaftFact, Role, Term,
+        VoteVerdict,
     },
     scheduler::RegionHeartbeat,
     sorted::{SortedMap, SortedSet},

@@ -3,13 +3,11 @@
 use bytes::Bytes;
 use raft::{ConfChangeError, ProposeError, TransferError};
 use types::{
-    admin::LeaderActivity,
-    admin::{AdminError, AdminState},
+    admin::{AdminError, AdminState, LeaderActivity},
     codec,
     event::EventId,
     id::{PeerId, StoreId},
-    raft::LogPosition,
-    raft::Role,
+    raft::{LogPosition, Role},
     scheduler::{OperatorStep, ToScheduler, VoterChange},
     store::{AdminCommand, PeerMeta, Proposal, Split},
 };

@@ -3,21 +3,22 @@
 use std::sync::LazyLock;
 
 use anyhow::Result;
-use app_logic::{
-    features::data::DataView,
-    features::regions::RegionStatus,
-    features::{
-        caption::{Caption, Offer, TextArea},
-        logs::LogsView,
-        stage::{ClientScene, SchedulerScene},
-    },
+use app_logic::features::{
+    caption::{Caption, Offer, TextArea},
+    data::DataView,
+    logs::LogsView,
+    regions::RegionStatus,
+    stage::{ClientScene, SchedulerScene},
 };
 use cluster::{
     Recording, Server,
     replay::{Goal, Playback},
     sim::{Simulation, SimulationConfig},
 };
-use frames::{Frame, action::Action, action::MessageAction};
+use frames::{
+    Frame,
+    action::{Action, MessageAction},
+};
 use i18n::{Lang, Locale};
 use types::{
     id::{PeerId, RegionId, StoreId},

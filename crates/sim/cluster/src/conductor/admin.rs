@@ -8,8 +8,7 @@ use frames::{
 };
 use types::{
     admin::{AdminError, AdminId, AdminReply, AdminState},
-    id::RegionId,
-    id::StoreId,
+    id::{RegionId, StoreId},
     scheduler::{OperatorRequest, OperatorStep},
     sorted::SortedSet,
     store::{AdminCommand, MAX_KEY_BYTES},

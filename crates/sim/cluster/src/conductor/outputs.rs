@@ -249,7 +249,10 @@ impl Conductor {
 
 #[cfg(test)]
 mod tests {
-    use types::{id::RegionId, view::Fact, view::FactBody};
+    use types::{
+        id::RegionId,
+        view::{Fact, FactBody},
+    };
 
     use super::*;
 

@@ -3,15 +3,14 @@
 use app_logic::{Effect, Event, Model, features::embed::host, run::setup::Setup};
 use gloo_timers::future::TimeoutFuture;
 use protocol::FetchError;
-use ui::browser;
+use ui::{browser, files::download_bytes};
 use yew::platform::spawn_local;
 
 use super::{Input, Parked, Runtime, preferences};
 use crate::{
     app::translator,
     features::{notices::notice_text, timeline::picture},
-    platform::files,
-    platform::links,
+    platform::{files, links},
 };
 
 /// The time between two steps of a replay, in milliseconds.
@@ -75,7 +74,7 @@ impl Runtime {
             Effect::Navigate(url) => drop(browser::window().location().assign(&url)),
             Effect::PushUrl(url) => push_url(&url),
             Effect::ReplaceUrl(url) => browser::replace_url(&url),
-            Effect::Save { name, bytes } => drop(ui::files::download_bytes(&name, &bytes)),
+            Effect::Save { name, bytes } => drop(download_bytes(&name, &bytes)),
             Effect::Picture(picture) => picture::download(picture),
 
             Effect::Theme(theme) => preferences::THEME.save(theme.name()),

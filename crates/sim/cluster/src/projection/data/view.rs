@@ -10,9 +10,7 @@ use frames::{
 use types::{
     data::{DataKey, MAX_SUMMARY_PAIRS},
     id::{RegionId, StoreId},
-    raft::LogIndex,
-    raft::MessageKind,
-    raft::Role,
+    raft::{LogIndex, MessageKind, Role},
     store::Region,
 };
 

@@ -19,8 +19,7 @@ use types::{
     sorted::{SortedMap, SortedSet},
     store::{PeerMessage, RequestId, StoreMessage},
     time::VirtualTime,
-    view::FactBody,
-    view::{Fact, RegionChange},
+    view::{Fact, FactBody, RegionChange},
 };
 
 use super::{

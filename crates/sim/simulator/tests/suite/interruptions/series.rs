@@ -5,8 +5,7 @@ use std::ops::Range;
 use cluster::rng::Rng;
 use frames::{
     Frame,
-    action::Identity,
-    action::{Action, MessageAction},
+    action::{Action, Identity, MessageAction},
 };
 use simulator::RequestOracle;
 use types::{

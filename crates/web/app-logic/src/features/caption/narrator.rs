@@ -2,7 +2,10 @@
 
 use frames::{Frame, StoreFrame, action::Action};
 use i18n::{key, message};
-use types::{raft::LogIndex, raft::Preset, view::FIRST_TERM};
+use types::{
+    raft::{LogIndex, Preset},
+    view::FIRST_TERM,
+};
 
 use super::{
     Caption, Offer, Tone,

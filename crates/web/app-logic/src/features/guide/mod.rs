@@ -10,8 +10,10 @@ use i18n::Key;
 use crate::{
     Effect, Msg, Page,
     commands::DisabledReason,
-    features::playback::PlayerMsg,
-    features::request::{Context, Requests},
+    features::{
+        playback::PlayerMsg,
+        request::{Context, Requests},
+    },
     run::Displayed,
 };
 

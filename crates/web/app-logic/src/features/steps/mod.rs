@@ -15,8 +15,7 @@ use std::rc::Rc;
 
 use frames::{
     StoreFrame,
-    steps::WritePurpose,
-    steps::{Branch, Step, StepKind, Steps, Subject},
+    steps::{Branch, Step, StepKind, Steps, Subject, WritePurpose},
 };
 use protocol::lesson::Inside;
 use types::id::{RegionId, StoreId};

@@ -10,8 +10,7 @@ use types::{
     id::PeerId,
     raft::{LogPosition, MessageKind},
     store::{Region, ReplyError},
-    view::FactBody,
-    view::{ReadyReport, RegionChange},
+    view::{FactBody, ReadyReport, RegionChange},
 };
 
 use super::course::is_transfer;

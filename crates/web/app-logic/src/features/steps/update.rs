@@ -7,13 +7,17 @@ use frames::{
     steps::{Step, StepKind, Steps, Subject},
 };
 use protocol::{OtherRun, ReplayError, ReplayJob, ReplayResult, Run, lesson::Inside};
-use types::{id::StoreId, raft::LogPosition, store::AdminCommand, store::ReplyError};
+use types::{
+    id::StoreId,
+    raft::LogPosition,
+    store::{AdminCommand, ReplyError},
+};
 
 use super::{Crash, OpenSubject, Stepper, text::title};
 use crate::{
-    features::guide::GuideMsg,
-    features::logs::EntryId,
     features::{
+        guide::GuideMsg,
+        logs::EntryId,
         playback::PlayerMsg,
         request::{Context, Request, Requests},
         side_panel::{SidePanelMsg, Tab},

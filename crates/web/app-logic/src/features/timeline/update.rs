@@ -2,7 +2,7 @@
 
 use frames::Frame;
 use protocol::Goal;
-use types::{time::US_PER_MS, time::VirtualTime};
+use types::time::{US_PER_MS, VirtualTime};
 
 use super::{
     Diagram, DiagramSource,

@@ -17,8 +17,7 @@ use types::{
 use crate::{
     Model,
     features::{guide, inspector::Section, map::StageMode, side_panel::SidePanel},
-    run::history::feed::SavedAction,
-    run::speed::Speed,
+    run::{history::feed::SavedAction, speed::Speed},
 };
 
 /// The view state to restore after a reload. It is read from browser storage, so it is untrusted.

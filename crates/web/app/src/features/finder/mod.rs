@@ -6,7 +6,7 @@ mod symptom;
 
 use app_logic::{Msg, Overlay, features::finder::FinderMsg};
 use i18n::{key, message};
-use ui::{Dialog, Icon, field_value};
+use ui::{Dialog, Icon, browser::may_take_focus, field_value};
 use yew::prelude::*;
 
 use self::{
@@ -33,7 +33,7 @@ fn Finder() -> Html {
             onclose={dispatch.on(Msg::Close)}>
             <p class="muted">{ t.t(key!("finder-explained")) }</p>
             <textarea class="field finder__query" data-testid="finder-text"
-                autofocus={ui::browser::may_take_focus()}
+                autofocus={may_take_focus()}
                 rows={rows.to_string()} spellcheck="false" autocapitalize="off"
                 aria-label={t.t(key!("finder-label"))} placeholder={t.t(key!("finder-hint"))}
                 value={finder.text.clone()}

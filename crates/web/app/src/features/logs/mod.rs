@@ -3,7 +3,7 @@
 mod row;
 mod table;
 
-use app_logic::{features::logs::LogsView, features::steps::StepsMsg};
+use app_logic::features::{logs::LogsView, steps::StepsMsg};
 use i18n::key;
 use ui::{IconButton, Menu, MenuItem};
 use yew::prelude::*;

@@ -11,7 +11,7 @@ use app_logic::{
 };
 use i18n::{Key, Locale, key};
 use protocol::OpenError;
-use ui::{Button, Variant};
+use ui::{Button, Variant, browser::may_take_focus};
 use web_sys::HtmlElement;
 use yew::prelude::*;
 
@@ -45,7 +45,7 @@ pub fn BlockingScreen() -> Html {
     let card = use_node_ref();
     use_effect_with(card.clone(), |card| {
         if let Some(card) = card.cast::<HtmlElement>()
-            && ui::browser::may_take_focus()
+            && may_take_focus()
         {
             let _ = card.focus();
         }

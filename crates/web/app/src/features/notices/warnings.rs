@@ -10,6 +10,7 @@ use app_logic::{
 };
 use i18n::{key, message};
 use protocol::{ClusterName, DiskKind, StorageUse};
+use types::settings::ElectionWarning;
 use ui::{Button, Variant, browser};
 use yew::prelude::*;
 
@@ -126,7 +127,7 @@ pub(super) fn ElectionWarning() -> Html {
     let (is_dismissed, onclose) = use_dismissal(warning);
     // Only the network and the disks can change while a cluster runs.
     let form = match warning {
-        Some(types::settings::ElectionWarning::TimeoutTooLong { .. }) => Overlay::NewCluster,
+        Some(ElectionWarning::TimeoutTooLong { .. }) => Overlay::NewCluster,
         _ => Overlay::Settings,
     };
     html! {

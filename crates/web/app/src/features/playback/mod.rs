@@ -19,8 +19,7 @@ use self::in_the_past::InThePast;
 use self::job::JobProgress;
 pub use self::{
     bar::PlaybackBar,
-    clock::Clock,
-    clock::{RunStatus, Slowdown},
+    clock::{Clock, RunStatus, Slowdown},
     past::PastActions,
     run_heading::RunHeading,
     speed::SpeedButton,

@@ -9,8 +9,7 @@ use frames::{action::Action, permission::Permission};
 use i18n::key;
 use types::{
     id::{RegionId, StoreId},
-    raft::Preset,
-    raft::Role,
+    raft::{Preset, Role},
     scheduler::{OperatorRequest, OperatorStep},
     store::{AdminCommand, AdminRequest},
 };
