@@ -217,6 +217,7 @@ mod tests {
     }
 
     #[test]
+    #[ignore = "needs the lab"]
     fn bundle_has_usage_header_and_packages() {
         let text = std::fs::read_to_string(write_bundle()).expect("failed to read the bundle");
         let (comment, code) = text.split_once("\n\n").expect("missing header comment");
