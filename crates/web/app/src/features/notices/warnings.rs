@@ -10,7 +10,6 @@ use app_logic::{
 };
 use i18n::{key, message};
 use protocol::{ClusterName, DiskKind, StorageUse};
-use types::settings::ElectionWarning;
 use ui::{Button, Variant, browser};
 use yew::prelude::*;
 
@@ -127,7 +126,7 @@ pub(super) fn ElectionWarning() -> Html {
     let (is_dismissed, onclose) = use_dismissal(warning);
     // Only the network and the disks can change while a cluster runs.
     let form = match warning {
-        Some(ElectionWarning::TimeoutTooLong { .. }) => Overlay::NewCluster,
+        Some(types::settings::ElectionWarning::TimeoutTooLong { .. }) => Overlay::NewCluster,
         _ => Overlay::Settings,
     };
     html! {
