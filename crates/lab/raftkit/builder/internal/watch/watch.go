@@ -46,7 +46,7 @@ func Run(path, output string, options WatchOptions) error {
 	if err != nil {
 		return err
 	}
-	fmt.Fprintf(os.Stderr, "Watching %s. Press Ctrl+C to stop. The results are at:\n\n\t%s\n\n"+
+	fmt.Fprintf(os.Stderr, "Watching %s (press Ctrl+C to stop). The results are at:\n\n\t%s\n\n"+
 		"%sThe first build takes about a minute.\n", project.DisplayPath(dir), server.link,
 		otherTargetsHint(dir))
 	if options.OpensBrowser {
