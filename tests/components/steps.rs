@@ -121,5 +121,8 @@ async fn first_write_to_a_moved_key_opens_at_the_rejection() {
         page.run_ms(2_000).await;
     }
     page.click(&format!("{} {}", by("caption"), by("steps-open"))).await;
-    assert!(current_step(&page).contains("ErrEpochNotMatch"), "{}", current_step(&page));
+    let step = current_step(&page);
+    for part in ["ErrEpochNotMatch", "util.CheckRegionEpoch", "raftstore/src/apply.rs"] {
+        assert!(step.contains(part), "{part}: {step}");
+    }
 }
