@@ -47,6 +47,7 @@ pub static ADD_STORE: Definition = Definition {
     icon: "plus",
     label: key!("action-add-store"),
     ..Definition::new(|page, ()| {
+        page.cluster().ensure_membership_can_change()?;
         if page.cluster().stores().len() as u64 >= MAX_STORES {
             Err(DisabledReason::TooManyStores)
         } else {

@@ -242,6 +242,7 @@ fn disabled_region_commands_have_reasons() {
         (commands::TRANSFER_LEADER.on(s3), DisabledReason::Learner),
         (commands::CAMPAIGN.on(s3), DisabledReason::Learner),
         (commands::SEND_SNAPSHOT.on(s3), DisabledReason::Down),
+        (commands::ADD_STORE.command(), DisabledReason::FixedMembers),
         (commands::ADD_PEER.on(S4), DisabledReason::FixedMembers),
         (commands::REMOVE_PEER.on(S2), DisabledReason::FixedMembers),
     ] {
