@@ -2,6 +2,7 @@
 
 use app_logic::features::stage::{Pick, StageMsg, Tool};
 use frames::action::Action;
+use gloo_timers::future::TimeoutFuture;
 use types::id::StoreId;
 use wasm_bindgen::JsCast;
 use wasm_bindgen_test::wasm_bindgen_test;
@@ -21,6 +22,27 @@ async fn store_menu_crashes_selected_store() {
     page.click(&by("menu-crash")).await;
     assert_eq!(page.take_actions(), [Action::Crash { store: leader }]);
     assert_eq!(page.data_attr(&store_selector(leader), "status"), "crashed");
+}
+
+/// Otherwise, the next click would run the command that has moved under the pointer.
+#[wasm_bindgen_test]
+async fn menu_group_stays_in_place_when_it_opens() {
+    let mut page = Page::with_leader("scheduler=on&replicas=3").await;
+    page.click(&store_selector(StoreId::new(2))).await;
+    page.click(&by("store-menu")).await;
+    let window_height = web_sys::window().unwrap().inner_height().unwrap().as_f64().unwrap();
+
+    let headings = page.find_all(".menu summary");
+    assert!(headings.len() > 1);
+    for heading in headings {
+        let before = heading.get_bounding_client_rect();
+        heading.unchecked_ref::<HtmlElement>().click();
+        // The browser reports a new size only with its next frame.
+        TimeoutFuture::new(100).await;
+        let after = heading.get_bounding_client_rect();
+        assert_eq!((after.x(), after.y()), (before.x(), before.y()));
+        assert!(page.find(&by("menu")).get_bounding_client_rect().bottom() <= window_height);
+    }
 }
 
 #[wasm_bindgen_test]

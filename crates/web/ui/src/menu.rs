@@ -9,7 +9,11 @@ use super::{
     focus,
     placement::{self, Anchor},
 };
-use crate::{browser, hooks::use_element_size};
+use crate::{browser, hooks::use_window_event};
+
+/// The space to leave below a menu with groups, in pixels, so that the first items of a group are
+/// in view when it opens.
+const GROUP_ROOM: f64 = 128.0;
 
 #[derive(Properties, PartialEq)]
 pub struct MenuProps {
@@ -39,18 +43,21 @@ pub struct MenuProps {
 #[function_component]
 pub fn Menu(props: &MenuProps) -> Html {
     let modal = use_modal(&props.onclose);
-    let size = use_element_size(&modal.node);
     let is_placed = props.at.is_some() || find_anchor(props.anchor.as_deref()).is_some();
 
     let node = modal.node.clone();
-    use_effect_with((props.anchor.clone(), props.at, size), move |(id, at, _)| {
+    let place = use_callback((props.anchor.clone(), props.at), move |(), (id, at)| {
         let anchor = at.map(|(x, y)| Anchor::point(x, y)).or_else(|| find_anchor(id.as_deref()));
         if let Some(menu) = node.cast::<HtmlElement>()
             && let Some(anchor) = anchor
         {
-            placement::place(&menu, anchor);
+            let has_groups = matches!(menu.query_selector(".menu__group"), Ok(Some(_)));
+            placement::place(&menu, anchor, if has_groups { GROUP_ROOM } else { 0.0 });
         }
     });
+    // A menu that grows is not placed again, because another item would move under the pointer.
+    use_effect_with(place.clone(), |place| place.emit(()));
+    use_window_event("resize", move |_| place.emit(()));
 
     let node = modal.node.clone();
     let onkeydown = modal.onkeydown.reform(move |event: KeyboardEvent| {
@@ -135,12 +142,11 @@ pub struct MenuGroupProps {
     pub children: Html,
 }
 
-/// A collapsed group of rarely used items. Opening one group closes the others.
+/// A collapsed group of rarely used items.
 #[function_component]
 pub fn MenuGroup(props: &MenuGroupProps) -> Html {
     html! {
-        <details class={classes!("menu__group", props.class.clone())} name="menu-group"
-            data-testid={&props.test_id}>
+        <details class={classes!("menu__group", props.class.clone())} data-testid={&props.test_id}>
             <summary class="menu__item">
                 if let Some(icon) = &props.icon {
                     <Icon name={icon} />

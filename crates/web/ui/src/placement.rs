@@ -33,21 +33,23 @@ impl Anchor {
 }
 
 /// Sets the CSS variables `--left` and `--top` of `floating`, so that it is below `anchor`, or
-/// else above it, or else beside it.
-pub(super) fn place(floating: &HtmlElement, anchor: Anchor) {
+/// else above it, or else beside it. If possible, `room_below` pixels of the window remain free.
+pub(super) fn place(floating: &HtmlElement, anchor: Anchor, room_below: f64) {
     let window = browser::window();
     let pixels =
         |value: Result<wasm_bindgen::JsValue, _>| value.ok().and_then(|value| value.as_f64());
     let window_width = pixels(window.inner_width()).unwrap_or_default();
     let window_height = pixels(window.inner_height()).unwrap_or_default();
+    // The previous position limits the height of a menu.
+    let _ = floating.style().remove_property("--top");
     let bounds = floating.get_bounding_client_rect();
 
-    let max_top = window_height - bounds.height() - GAP;
+    let max_top = window_height - bounds.height() - GAP - room_below;
     let below = anchor.bottom + GAP;
     let above = anchor.top - GAP - bounds.height();
     let (left, top) = if below <= max_top {
         (anchor.left, below)
-    } else if above >= GAP {
+    } else if (GAP..=max_top).contains(&above) {
         (anchor.left, above)
     } else {
         (anchor.right + GAP, max_top)

@@ -24,7 +24,7 @@ pub fn Tooltip(props: &TooltipProps) -> Html {
             && let Some(anchor) = anchor.cast::<Element>()
         {
             let _ = tooltip.show_popover();
-            placement::place(&tooltip, Anchor::element(&anchor));
+            placement::place(&tooltip, Anchor::element(&anchor), 0.0);
         }
     });
     html! {
