@@ -4,6 +4,7 @@
 use frames::{ProcessStatus, StoreFrame};
 use types::{
     id::StoreId,
+    raft::Preset,
     store::{PeerMeta, Region},
 };
 
@@ -84,6 +85,15 @@ impl<'a> Cluster<'a> {
     pub(crate) fn ensure_membership_can_change(self) -> Result<(), DisabledReason> {
         if self.settings().dialect().fixed_membership {
             Err(DisabledReason::FixedMembers)
+        } else {
+            Ok(())
+        }
+    }
+
+    /// Checks that the cluster supports splits.
+    pub(crate) fn ensure_range_can_change(self) -> Result<(), DisabledReason> {
+        if self.settings().preset == Preset::Mit6824 {
+            Err(DisabledReason::FixedRange)
         } else {
             Ok(())
         }

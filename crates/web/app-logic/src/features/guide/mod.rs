@@ -96,10 +96,10 @@ pub fn is_shown(page: &Page) -> bool {
     page.guide.is_open && !has_other_purpose
 }
 
-/// The steps, in order.
+/// The steps that the cluster supports, in order.
 #[must_use]
-pub fn steps(page: &Page) -> [StepView; Step::ALL.len()] {
-    Step::ALL.map(|step| StepView {
+pub fn steps(page: &Page) -> Vec<StepView> {
+    let view = |step: Step| StepView {
         step,
         is_done: page.guide.done.contains(&step),
         hint: step.hint(page),
@@ -110,5 +110,6 @@ pub fn steps(page: &Page) -> [StepView; Step::ALL.len()] {
             // The guide has led into the past, so it also leads back.
             GuideMsg::Perform(vec![PlayerMsg::GoLive.into(), msg]).into()
         }),
-    })
+    };
+    Step::ALL.into_iter().filter(|step| step.is_supported(page)).map(view).collect()
 }

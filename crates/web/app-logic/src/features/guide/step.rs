@@ -95,6 +95,15 @@ impl Step {
         }
     }
 
+    /// Whether the cluster's settings allow the step at all.
+    pub(super) fn is_supported(self, page: &Page) -> bool {
+        match self {
+            Self::Membership => page.cluster().ensure_membership_can_change().is_ok(),
+            Self::Split => page.cluster().ensure_range_can_change().is_ok(),
+            _ => true,
+        }
+    }
+
     /// Whether the step has happened by the time of `frame`. This depends on the state, and not on
     /// the latest action, because several actions can fall between two frames.
     pub(super) fn has_happened(self, frame: &Frame, done: &[Self]) -> bool {

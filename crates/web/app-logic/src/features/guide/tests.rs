@@ -89,3 +89,12 @@ fn partition_leaves_quorum_without_leader() {
     assert_eq!(cut_off_leader(&open_page(frame(1_000))), partition([&[3, 4, 5], &[1, 2]]));
     assert_eq!(cut_off_leader(&open_page(with_crashed(3))), partition([&[2, 3, 4, 5], &[1]]));
 }
+
+#[test]
+fn guide_omits_the_steps_that_the_cluster_never_allows() {
+    let last_step = |frame| steps(&open_page(frame)).last().map(|view| view.step);
+    let mut frame = frame(1_000);
+    assert_eq!(last_step(frame.clone()), Some(Step::Split));
+    frame.settings.preset = types::raft::Preset::Mit6824;
+    assert_eq!(last_step(frame), Some(Step::Snapshot));
+}

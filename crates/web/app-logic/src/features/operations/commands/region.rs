@@ -9,7 +9,7 @@ use frames::{action::Action, permission::Permission};
 use i18n::key;
 use types::{
     id::{RegionId, StoreId},
-    raft::{Preset, Role},
+    raft::Role,
     scheduler::{OperatorRequest, OperatorStep},
     store::{AdminCommand, AdminRequest},
 };
@@ -243,9 +243,7 @@ pub fn move_peer_action(
 /// Returns the reason if the split is not possible now.
 pub fn split_action(cluster: Cluster<'_>, key: &str) -> Result<Action, DisabledReason> {
     let region = cluster.shown_region()?;
-    if cluster.settings().preset == Preset::Mit6824 {
-        return Err(DisabledReason::FixedRange);
-    }
+    cluster.ensure_range_can_change()?;
     cluster.ensure_scheduler_up()?;
     let key = (!key.is_empty()).then(|| Bytes::copy_from_slice(key.as_bytes()));
     if let Some(key) = &key
