@@ -198,11 +198,8 @@ fn load_saved_json<T: serde::de::DeserializeOwned>(path: &Path) -> Result<T> {
 fn measure_first_visit(dist: &Path) -> Result<Vec<Measurement>> {
     let paths: Vec<String> = load_saved_json(&exec::report_dir("bench")?.join("fetched.json"))?;
     ensure!(!paths.is_empty(), "no browser requests were recorded");
-    let files: BTreeSet<PathBuf> = paths
-        .iter()
-        .map(|path| url_path_to_file(dist, path))
-        .filter(|file| file.is_file())
-        .collect();
+    let files: BTreeSet<PathBuf> =
+        paths.iter().map(|path| url_path_to_file(dist, path)).collect::<Result<_>>()?;
     let bytes: usize = compressed_sizes(&Vec::from_iter(files))?.iter().sum();
     Ok(vec![
         Measurement::new(FIRST_VISIT_LABEL, bytes as f64 / 1_024.0, "KB"),
@@ -224,11 +221,17 @@ fn check_first_visit_size(measurements: &[Measurement]) -> Result<()> {
     Ok(())
 }
 
-fn url_path_to_file(dist: &Path, path: &str) -> PathBuf {
-    match path.trim_start_matches('/') {
-        "" => dist.join("index.html"),
-        name => dist.join(name),
+fn url_path_to_file(dist: &Path, path: &str) -> Result<PathBuf> {
+    let mut file = dist.join(path.trim_start_matches('/'));
+    if file.is_dir() {
+        file.push("index.html");
     }
+    ensure!(
+        file.is_file(),
+        "the recorded visit requested {path}, which is not in this build: run \
+         `cargo xtask test --release --only e2e-chromium` to record a new visit"
+    );
+    Ok(file)
 }
 
 /// Returns the gzip-compressed size of each file. Uses Node, which is already required.
@@ -286,6 +289,13 @@ mod tests {
         let check = |kb| check_first_visit_size(&[Measurement::new(FIRST_VISIT_LABEL, kb, "KB")]);
         assert!(check(3_072.0).is_ok());
         assert!(check(3_073.0).is_err());
+    }
+
+    #[test]
+    fn visit_to_another_build_is_not_measured() {
+        let find = |path| url_path_to_file(&exec::root(), path).ok();
+        assert_eq!(find("/"), Some(exec::root().join("index.html")));
+        assert_eq!(find("/assets/0123/app_bg.wasm"), None);
     }
 
     #[test]
