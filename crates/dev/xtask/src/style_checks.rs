@@ -33,7 +33,7 @@ const CORE_CRATES: [&str; 11] = [
 ];
 /// Each core crate must have this attribute in its root file.
 const DENY_FLOATS_ATTRIBUTE: &str = "#![deny(clippy::float_arithmetic)]";
-/// The `clippy.toml` of each core crate must ban at least these types.
+/// The `clippy.toml` that applies to each core crate must ban at least these types.
 const BANNED_TYPES: [&str; 6] = [
     "f32",
     "f64",
@@ -84,10 +84,13 @@ fn find_problems(root: &Path) -> Result<Vec<String>> {
 fn check_determinism_lints(root: &Path, name: &str) -> Vec<String> {
     let dir = root.join("crates").join(name);
     let mut problems = Vec::new();
-    let bans = std::fs::read_to_string(dir.join("clippy.toml")).unwrap_or_default();
+    // Like Clippy, read only the nearest file.
+    let nearest = dir.ancestors().find_map(|dir| read_text(&dir.join("clippy.toml")).ok());
+    let bans = nearest.unwrap_or_default();
     for banned in BANNED_TYPES {
         if !bans.contains(&format!("\"{banned}\"")) {
-            problems.push(format!("crates/{name}/clippy.toml does not ban {banned}"));
+            problems
+                .push(format!("the clippy.toml nearest to crates/{name} does not ban {banned}"));
         }
     }
     let crate_root = std::fs::read_to_string(dir.join("src/lib.rs")).unwrap_or_default();

@@ -1,6 +1,7 @@
 //! Runs an exhaustive search on demand.
 
 #![allow(clippy::print_stdout, reason = "the report is this program's output")]
+#![allow(clippy::disallowed_types, clippy::disallowed_methods, reason = "times the search")]
 
 use std::process::ExitCode;
 use std::time::Instant;
@@ -9,7 +10,7 @@ use model_check::{Counterexample, LARGE, Model, Report, SMALL, search};
 use mutants::InjectedBug;
 
 const USAGE: &str = "\
-Usage: cargo run -p model-check -- <COMMAND>
+Usage: cargo run --profile test -p model-check -- <COMMAND>
 
 Commands:
   small       Search the models of the test suite
