@@ -12,7 +12,8 @@ use clap::Parser;
 use wasm_bindgen_cli_support::Bindgen;
 
 #[derive(Hash, Parser)]
-#[command(name = "wasm-bindgen", version)]
+// `cargo xtask clean --tools` recognizes this program by its help text.
+#[command(name = "wasm-bindgen", version, about = "A minimal wasm-bindgen from Raft Playground")]
 struct Options {
     input: PathBuf,
     #[arg(long, value_parser = ["bundler", "deno", "no-modules", "nodejs", "web"])]

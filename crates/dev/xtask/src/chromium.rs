@@ -70,7 +70,9 @@ pub(crate) fn prepare(steps: &mut Steps) -> Result<Programs> {
     let manager = tools::prepare(&[SELENIUM_MANAGER], steps)?;
     let manager = exec::command(manager.program_path(SELENIUM_MANAGER.program)?);
     let cache = tools::cache_dir()?.join("selenium");
-    match steps.run("chromedriver", |_| download_driver(manager, browser.as_deref(), &cache)) {
+    match steps.run("Find or download ChromeDriver", |_| {
+        download_driver(manager, browser.as_deref(), &cache)
+    }) {
         Err(_) if is_debian_chromium_without_driver() => install_debian_packages(steps),
         result => result,
     }

@@ -3,12 +3,14 @@
 use anyhow::Result;
 use clap::Args;
 
+use crate::page::trunk_cache;
 use crate::{exec, tools};
 
 /// Options of `clean`.
 #[derive(Debug, Args)]
 pub(crate) struct Clean {
-    /// Also remove the installed tools, which are shared by all clones.
+    /// Also remove the installed tools, which are shared by all clones, and our substitute for
+    /// `wasm-bindgen` in Trunk's cache.
     #[arg(long)]
     tools: bool,
 }
@@ -18,6 +20,7 @@ pub(crate) fn run(options: &Clean) -> Result<()> {
     let root = exec::root();
     if options.tools {
         exec::remove_dir(&tools::cache_dir()?)?;
+        trunk_cache::remove_substitute(&trunk_cache::cache_dir()?)?;
     }
     exec::remove_dir(&root.join("dist"))?;
     if cfg!(windows) {

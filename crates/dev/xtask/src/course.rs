@@ -7,7 +7,7 @@ use clap::Args;
 
 use crate::exec;
 use crate::results::Results;
-use crate::steps::Steps;
+use crate::steps::{self, Steps};
 
 /// Selects the test binaries that have a `course` module.
 const TARGETS: &str = "-p raft -p raftstore -p scheduler -p scenario --test suite --test store";
@@ -25,13 +25,14 @@ pub(crate) struct Course {
 
 /// Runs the tests. Fails if any test fails or none matches the filter.
 pub(crate) fn run(options: &Course, steps: &mut Steps) -> Result<()> {
-    let log = exec::report_dir("logs")?.join("course.log");
     let mut command = exec::cargo();
     command.args(["test", "--no-fail-fast"]).args(TARGETS.split(' '));
     command.args(["--", "--include-ignored", "--skip", "nightly::"]);
     command.arg(options.only.as_deref().unwrap_or("course::"));
     command.env("COURSE_SEEDS", options.seeds.to_string());
-    steps.run("course", |progress| exec::run_logged(&mut command, &log, progress))?;
+    let title = "Run the course tests";
+    steps.run_command(title, &mut command)?;
+    let log = steps::log_path(title)?;
     let passed = Results::parse(&std::fs::read_to_string(&log)?).passed;
     if passed == 0 {
         let filter = options.only.as_deref().unwrap_or_default();

@@ -36,14 +36,18 @@ impl Arguments {
 /// Builds the CLI if needed and runs `command` in the current directory. Returns its exit code,
 /// which is the verdict for `check-links`.
 pub(crate) fn run(command: &str, arguments: &Arguments) -> Result<ExitCode> {
-    let build_status = cargo_build_command().status().context("cannot start cargo")?;
+    // The `test` profile optimizes the engine.
+    let mut cargo = cargo_build_command();
+    let build_status = cargo.args(["--profile", "test"]).status().context("cannot start cargo")?;
     ensure!(build_status.success(), "failed to build the CLI");
     arguments.forward_to(Command::new(binary_path(PACKAGE)).arg(command))
 }
 
-/// Builds the CLI, reusing the crates compiled for the native tests of `packages`.
-pub(crate) fn build(packages: &[&str], steps: &mut Steps) -> Result<PathBuf> {
-    steps.run_command(PACKAGE, cargo_build_command().args(packages))?;
+/// Builds the CLI, reusing the crates that the native tests compiled with `cargo_args`.
+pub(crate) fn build(cargo_args: &[&str], steps: &mut Steps) -> Result<PathBuf> {
+    let mut cargo = cargo_build_command();
+    cargo.args(["--package", PACKAGE]).args(cargo_args);
+    steps.run_command("Compile the command line", &mut cargo)?;
     Ok(binary_path(PACKAGE))
 }
 

@@ -41,7 +41,10 @@ pub(crate) fn build(dist: &Path, tools: &InstalledTools, steps: &mut Steps) -> R
         book.write(&dir.join("book"))?;
         let mut command = exec::command(mdbook);
         command.arg("build").arg(dir.join("book"));
-        steps.run_command("book", command.arg("--dest-dir").arg(dir.join("site/book")))?;
+        steps.run_command(
+            "Build the mdBook example",
+            command.arg("--dest-dir").arg(dir.join("site/book")),
+        )?;
     }
     // Only `--extended` installs MkDocs, because it needs Python.
     if let Ok(mkdocs) = tools.program_path("mkdocs") {
@@ -49,7 +52,7 @@ pub(crate) fn build(dist: &Path, tools: &InstalledTools, steps: &mut Steps) -> R
         let mut command = exec::command(&mkdocs);
         command.envs(mkdocs.ancestors().nth(2).map(|packages| ("PYTHONPATH", packages)));
         command.current_dir(dir.join("mkdocs")).args(["build", "--site-dir", "../site/mkdocs"]);
-        steps.run_command("mkdocs", &mut command)?;
+        steps.run_command("Build the MkDocs example", &mut command)?;
     }
     Ok(dir.join("site"))
 }

@@ -2,7 +2,7 @@
 
 use std::ffi::{OsStr, OsString};
 use std::fs::File;
-use std::io::{BufRead, BufReader, Write};
+use std::io::{self, BufRead, BufReader, Read, Write};
 use std::path::{Path, PathBuf};
 use std::process::{Command, Stdio};
 use std::time::{Duration, Instant};
@@ -12,8 +12,8 @@ use anyhow::{Context, Result, bail, ensure};
 
 use crate::steps::StepDisplay;
 
-/// Minimum interval between progress lines during a long step.
-const PROGRESS_INTERVAL: Duration = Duration::from_secs(60);
+/// Minimum interval between progress lines when the output is not a terminal.
+const PROGRESS_INTERVAL: Duration = Duration::from_secs(20);
 
 /// Maximum number of log lines printed for a failed step.
 const MAX_LOG_LINES: usize = 60;
@@ -109,24 +109,30 @@ pub(crate) fn format_command(command: &Command) -> String {
 pub(crate) fn run_logged(command: &mut Command, log: &Path, progress: &StepDisplay) -> Result<()> {
     let command_line = format_command(command);
     let mut file = File::create(log).with_context(|| format!("cannot write {}", log.display()))?;
-    let (reader, writer) = std::io::pipe().context("cannot create a pipe")?;
+    let (reader, writer) = io::pipe().context("cannot create a pipe")?;
     let stderr = writer.try_clone().context("cannot clone the pipe")?;
     command.stdout(writer).stderr(stderr);
+    // Without these, Cargo draws its progress bar only on a terminal.
+    command.env("CARGO_TERM_PROGRESS_WHEN", "always").env("CARGO_TERM_PROGRESS_WIDTH", "120");
+    command.env("CARGO_TERM_COLOR", "never");
     let mut child = command.spawn().with_context(|| format!("cannot start `{command_line}`"))?;
     // The command still holds the write ends of the pipe. Replacing them closes the pipe.
     command.stdout(Stdio::null()).stderr(Stdio::null());
+    let mut reader = BufReader::new(reader);
     let mut tail = VecDeque::with_capacity(MAX_LOG_LINES);
-    let mut last_heartbeat = Instant::now();
-    for line in BufReader::new(reader).split(b'\n') {
-        let line = line.context("cannot read the command's output")?;
-        file.write_all(&line).and_then(|()| file.write_all(b"\n")).context("cannot write log")?;
-        let text = String::from_utf8_lossy(&line).trim_end().to_owned();
-        progress.set_detail(&text);
-        if last_heartbeat.elapsed() > PROGRESS_INTERVAL {
-            last_heartbeat = Instant::now();
-            progress.println(&format!("  … {}", text.trim()));
+    let mut last_report = Instant::now();
+    while let Some(line) = read_line(&mut reader).context("cannot read the command's output")? {
+        if let Some(detail) = progress_detail(&line) {
+            progress.set_detail(detail);
+            if last_report.elapsed() > PROGRESS_INTERVAL {
+                last_report = Instant::now();
+                progress.log_detail();
+            }
         }
-        tail.push_back(text);
+        if cargo_count(&line).is_none() {
+            writeln!(file, "{line}").context("cannot write the log")?;
+            tail.push_back(line);
+        }
         if tail.len() > MAX_LOG_LINES {
             tail.pop_front();
         }
@@ -141,6 +147,37 @@ pub(crate) fn run_logged(command: &mut Command, log: &Path, progress: &StepDispl
     }
     progress.println("---");
     bail!("`{command_line}` failed ({status}); the full output is in {}", log.display());
+}
+
+/// Reads the next line, or returns `None` at the end. Progress bars end with a carriage return.
+fn read_line(reader: &mut impl BufRead) -> io::Result<Option<String>> {
+    let mut line = Vec::new();
+    for byte in reader.bytes() {
+        let byte = byte?;
+        line.push(byte);
+        if matches!(byte, b'\n' | b'\r') {
+            break;
+        }
+    }
+    if line.is_empty() {
+        return Ok(None);
+    }
+    Ok(Some(String::from_utf8_lossy(&line).trim_end().to_owned()))
+}
+
+/// Returns what follows Cargo's progress bar, such as `45/210: raft, web-sys`, or `None` if `line`
+/// is something else.
+fn cargo_count(line: &str) -> Option<&str> {
+    let (_, count) = line.trim_start().strip_prefix("Building [")?.split_once("] ")?;
+    Some(count)
+}
+
+/// Returns the part of a line that shows progress, or `None` if Cargo's count says more.
+fn progress_detail(line: &str) -> Option<&str> {
+    match line.split_whitespace().next()? {
+        "Compiling" | "Checking" | "Documenting" => None,
+        _ => cargo_count(line).or(Some(line)),
+    }
 }
 
 /// Recursively removes a directory if it exists.
@@ -199,6 +236,19 @@ mod tests {
         assert_eq!(with_loopback(None), "localhost,127.0.0.1,::1");
         assert_eq!(with_loopback(Some(".edu")), ".edu,localhost,127.0.0.1,::1");
         assert_eq!(with_loopback(Some("*")), "*");
+    }
+
+    #[test]
+    fn progress_shows_cargo_count_instead_of_crate_lines() -> io::Result<()> {
+        let output = "   Compiling raft v0.1.0\n    Building [=>  ] 4/21: raft   \r\
+                      \x20   Building [==> ] 5/21: app\r\ntest a ... ok";
+        let mut reader = output.as_bytes();
+        let mut details = Vec::new();
+        while let Some(line) = read_line(&mut reader)? {
+            details.extend(progress_detail(&line).map(str::to_owned));
+        }
+        assert_eq!(details, ["4/21: raft", "5/21: app", "test a ... ok"]);
+        Ok(())
     }
 
     #[test]

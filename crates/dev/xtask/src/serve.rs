@@ -1,9 +1,10 @@
 //! `cargo xtask serve`: installs the missing tools and runs `trunk serve`.
 
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener, TcpStream};
+use std::process::Child;
 use std::time::Duration;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail, ensure};
 use clap::{Args, ValueEnum};
 
 use crate::lab;
@@ -53,32 +54,49 @@ pub(crate) fn run(options: &Serve, steps: &mut Steps) -> Result<()> {
         Page::Playground => (trunk.command("serve")?, String::new()),
         Page::Lab => (lab::serve_command(&trunk, steps)?, format!("{}/", lab::SITE_DIR)),
     };
-    steps.print_times();
     command.args(["--address", &socket.ip().to_string(), "--port", &socket.port().to_string()]);
-    let opens_browser = !options.no_open && has_display();
-    std::thread::spawn(move || {
-        let url = format!("http://{}/{path}", wait_for_server(socket));
-        println!("The page is at {url}");
-        if opens_browser && let Err(error) = open::that_detached(&url) {
-            println!("Cannot open a browser: {error}");
-        }
-    });
-    let status = command.status().context("cannot start Trunk")?;
+    // Trunk starts one Cargo for each program, and they all report waiting for each other's locks.
+    // Warnings and errors are still printed.
+    command.args(["--log", "warn"]).env("CARGO_TERM_QUIET", "true");
+    let mut server = command.spawn().context("cannot start Trunk")?;
+    let socket = local_address(socket);
+    steps.run("Assemble the page and start the server", |_| {
+        wait_until_listening(&mut server, socket)
+    })?;
+
+    let url = format!("http://{socket}/{path}");
+    if !options.no_open
+        && has_display()
+        && let Err(error) = open::that_detached(&url)
+    {
+        println!("Cannot open a browser: {error}");
+    }
+    println!("\nWhen you save a file, the page is rebuilt and reloaded. Press Ctrl+C to stop.");
+    println!("The page is at {url}");
+    let status = server.wait().context("cannot wait for Trunk")?;
     ensure!(status.success(), "`trunk serve` failed ({status})");
     Ok(())
 }
 
-/// Waits until Trunk has built the page, and returns the address at which this machine reaches it.
-fn wait_for_server(mut socket: SocketAddr) -> SocketAddr {
+/// Returns the address at which this machine reaches a server that listens on `socket`.
+fn local_address(mut socket: SocketAddr) -> SocketAddr {
     match socket.ip() {
         IpAddr::V4(Ipv4Addr::UNSPECIFIED) => socket.set_ip(Ipv4Addr::LOCALHOST.into()),
         IpAddr::V6(Ipv6Addr::UNSPECIFIED) => socket.set_ip(Ipv6Addr::LOCALHOST.into()),
         _ => {}
     }
+    socket
+}
+
+/// Waits until Trunk has assembled the page and accepts connections.
+fn wait_until_listening(server: &mut Child, socket: SocketAddr) -> Result<()> {
     while TcpStream::connect(socket).is_err() {
+        if let Some(status) = server.try_wait()? {
+            bail!("`trunk serve` failed ({status})");
+        }
         std::thread::sleep(POLL_INTERVAL);
     }
-    socket
+    Ok(())
 }
 
 fn has_display() -> bool {

@@ -47,7 +47,7 @@ pub(crate) fn run(options: &Shots, steps: &mut Steps) -> Result<()> {
     let mut command = test::e2e_command(["--test", "shots"]);
     chromium.configure(&mut command);
     command.env("E2E_SHOTS", &dir);
-    steps.run_command("shots", &mut command)?;
+    steps.run_command("Take the screenshots", &mut command)?;
     if options.readme {
         let images = exec::root().join("docs/guide/images");
         for (shot, image) in GUIDE_IMAGES {
@@ -57,7 +57,7 @@ pub(crate) fn run(options: &Shots, steps: &mut Steps) -> Result<()> {
         let mut ffmpeg = exec::command("ffmpeg");
         ffmpeg.args(["-y", "-framerate", "8", "-i"]).arg(dir.join("frame-%03d.png"));
         ffmpeg.args(["-filter_complex", GIF_FILTER]).arg(images.join("animation.gif"));
-        steps.run_command("animation", &mut ffmpeg)?;
+        steps.run_command("Encode the animation", &mut ffmpeg)?;
     }
     println!("the screenshots are in {}", dir.display());
     Ok(())

@@ -1,12 +1,13 @@
 //! Progress and timing for the steps of a command.
 
 use std::io::IsTerminal;
+use std::path::PathBuf;
 use std::process::Command;
 use std::thread;
 use std::time::{Duration, Instant};
 
 use anyhow::{Result, anyhow};
-use indicatif::{ProgressBar, ProgressStyle};
+use indicatif::{MultiProgress, ProgressBar, ProgressStyle};
 
 use crate::exec;
 
@@ -18,70 +19,70 @@ const CONCURRENT_SUFFIX: &str = " (concurrent)";
 pub(crate) struct Steps {
     start: Instant,
     completed: Vec<CompletedStep>,
-    is_terminal: bool,
+    /// One spinner for each running step. Hidden without a terminal.
+    spinners: MultiProgress,
 }
 
 #[derive(Debug)]
 struct CompletedStep {
-    name: String,
+    title: String,
     elapsed: Duration,
     succeeded: bool,
 }
 
 impl Steps {
-    /// Starts timing the command. Progress is shown as a spinner on a terminal, and as plain lines
+    /// Starts timing the command. Progress is shown as spinners on a terminal, and as plain lines
     /// otherwise.
     pub(crate) fn new() -> Self {
-        let is_terminal = std::io::stderr().is_terminal();
-        Self { start: Instant::now(), completed: Vec::new(), is_terminal }
+        Self { start: Instant::now(), completed: Vec::new(), spinners: MultiProgress::new() }
     }
 
-    /// Runs a step under `name` and records its time, even if it fails.
+    /// Runs a step and records its time, even if it fails. `title` says what the step does, such
+    /// as "Compile the page".
     pub(crate) fn run<T>(
         &mut self,
-        name: &str,
+        title: &str,
         work: impl FnOnce(&StepDisplay) -> Result<T>,
     ) -> Result<T> {
-        let progress = StepDisplay::start(name, self.is_terminal);
+        let progress = StepDisplay::start(title, &self.spinners);
         let start = Instant::now();
         let result = work(&progress);
         let elapsed = start.elapsed();
-        progress.bar.finish_and_clear();
-        let status = if result.is_ok() { "done" } else { "FAILED" };
-        println!("{name} {status} in {}", format_duration(elapsed));
+        progress.spinner.finish_and_clear();
+        let status = if result.is_ok() { "done in" } else { "FAILED after" };
+        progress.println(&format!("{title}: {status} {}", format_duration(elapsed)));
         self.completed.push(CompletedStep {
-            name: name.to_owned(),
+            title: title.to_owned(),
             elapsed,
             succeeded: result.is_ok(),
         });
         result
     }
 
-    /// Runs two sequences of steps concurrently. Only the first shows a spinner, because two would
-    /// overwrite each other.
+    /// Runs two sequences of steps concurrently.
     pub(crate) fn run_concurrently<A, B: Send>(
         &mut self,
         first: impl FnOnce(&mut Self) -> A,
         second: impl FnOnce(&mut Self) -> B + Send,
     ) -> Result<(A, B)> {
-        let mut background = Self { is_terminal: false, ..Self::new() };
+        let mut background = Self { spinners: self.spinners.clone(), ..Self::new() };
         let (first_result, second_result) = thread::scope(|scope| {
             let handle = scope.spawn(|| second(&mut background));
             (first(self), handle.join())
         });
         for mut step in background.completed {
-            if !step.name.ends_with(CONCURRENT_SUFFIX) {
-                step.name.push_str(CONCURRENT_SUFFIX);
+            if !step.title.ends_with(CONCURRENT_SUFFIX) {
+                step.title.push_str(CONCURRENT_SUFFIX);
             }
             self.completed.push(step);
         }
         Ok((first_result, second_result.map_err(|_| anyhow!("a thread panicked"))?))
     }
 
-    /// Runs a command as one step. Its output goes to `target/logs/NAME.log`.
-    pub(crate) fn run_command(&mut self, name: &str, command: &mut Command) -> Result<()> {
-        let log = exec::report_dir("logs")?.join(format!("{name}.log"));
-        self.run(name, |progress| exec::run_logged(command, &log, progress))
+    /// Runs a command as one step. Its output goes to the [`log_path`] of `title`.
+    pub(crate) fn run_command(&mut self, title: &str, command: &mut Command) -> Result<()> {
+        let log = log_path(title)?;
+        self.run(title, |progress| exec::run_logged(command, &log, progress))
     }
 
     /// Prints and clears the recorded timings, if there are any.
@@ -90,17 +91,23 @@ impl Steps {
             return;
         }
         self.completed.push(CompletedStep {
-            name: "total".to_owned(),
+            title: "Total".to_owned(),
             elapsed: self.start.elapsed(),
             succeeded: true,
         });
-        let width = self.completed.iter().map(|step| step.name.len()).max().unwrap_or_default();
-        println!("\ntime per step");
-        for CompletedStep { name, elapsed, succeeded } in self.completed.drain(..) {
+        let width = self.completed.iter().map(|step| step.title.len()).max().unwrap_or_default();
+        println!("\nTime per step");
+        for CompletedStep { title, elapsed, succeeded } in self.completed.drain(..) {
             let mark = if succeeded { "" } else { "  failed" };
-            println!("  {name:width$}  {:>8}{mark}", format_duration(elapsed));
+            println!("  {title:width$}  {:>11}{mark}", format_duration(elapsed));
         }
     }
+}
+
+/// Returns the log file for a title: `target/logs/compile-the-page.log` for "Compile the page".
+pub(crate) fn log_path(title: &str) -> Result<PathBuf> {
+    let name = title.to_lowercase().replace('\'', "").replace(' ', "-");
+    Ok(exec::report_dir("logs")?.join(format!("{name}.log")))
 }
 
 /// Formats a duration: `0.4 s`, `2 min 05 s`.
@@ -114,34 +121,39 @@ pub(crate) fn format_duration(time: Duration) -> String {
 /// The progress display of a running step: a spinner with the latest output, or plain lines.
 #[derive(Debug)]
 pub(crate) struct StepDisplay {
-    /// Hidden if progress is shown as plain lines.
-    bar: ProgressBar,
+    spinner: ProgressBar,
+    all_spinners: MultiProgress,
 }
 
 impl StepDisplay {
-    fn start(name: &str, is_terminal: bool) -> Self {
-        let bar = if is_terminal {
-            let style = ProgressStyle::with_template("{spinner} {prefix}  {elapsed}  {wide_msg}")
-                .unwrap_or_else(|_| ProgressStyle::default_spinner());
-            let bar = ProgressBar::new_spinner().with_style(style);
-            bar.set_prefix(name.to_owned());
-            bar.enable_steady_tick(Duration::from_millis(120));
-            bar
+    fn start(title: &str, spinners: &MultiProgress) -> Self {
+        let style = ProgressStyle::with_template("{spinner} {prefix}  {elapsed}  {wide_msg}")
+            .unwrap_or_else(|_| ProgressStyle::default_spinner());
+        let spinner = spinners.add(ProgressBar::new_spinner().with_style(style));
+        spinner.set_prefix(title.to_owned());
+        if spinners.is_hidden() {
+            println!("{title} …");
         } else {
-            println!("{name} …");
-            ProgressBar::hidden()
-        };
-        Self { bar }
+            spinner.enable_steady_tick(Duration::from_millis(120));
+        }
+        Self { spinner, all_spinners: spinners.clone() }
     }
 
-    /// Shows a line of output next to the spinner. Does nothing without a terminal.
+    /// Shows a line of output next to the spinner.
     pub(crate) fn set_detail(&self, line: &str) {
-        self.bar.set_message(line.trim().to_owned());
+        self.spinner.set_message(line.trim().to_owned());
+    }
+
+    /// Prints the latest detail, unless a spinner already shows it.
+    pub(crate) fn log_detail(&self) {
+        if self.all_spinners.is_hidden() {
+            println!("  {}: {}", self.spinner.prefix(), self.spinner.message());
+        }
     }
 
     /// Announces an action. On a terminal, also asks whether to go ahead.
     pub(crate) fn confirm(&self, action: &str) -> bool {
-        self.bar.suspend(|| {
+        self.all_spinners.suspend(|| {
             println!("{action}");
             if !std::io::stdin().is_terminal() {
                 return true;
@@ -152,8 +164,8 @@ impl StepDisplay {
         })
     }
 
-    /// Prints a line above the spinner.
+    /// Prints a line above the spinners.
     pub(crate) fn println(&self, line: &str) {
-        self.bar.suspend(|| println!("{line}"));
+        self.all_spinners.suspend(|| println!("{line}"));
     }
 }

@@ -23,17 +23,18 @@ pub(crate) fn prepare<const N: usize>(
     needed: [SystemPackage; N],
     steps: &mut Steps,
 ) -> Result<[PathBuf; N]> {
-    steps.run("packages", |progress| {
-        let missing: Vec<&SystemPackage> =
-            needed.iter().filter(|package| package.find_program().is_none()).collect();
-        if !missing.is_empty() {
-            install(&missing, progress)?;
-        }
-        if let Some(package) = needed.iter().find(|package| package.find_program().is_none()) {
-            bail!("{} is still missing after installing it", package.programs[0]);
-        }
-        Ok(needed.map(|package| package.find_program().unwrap_or_default()))
-    })
+    let missing: Vec<&SystemPackage> =
+        needed.iter().filter(|package| package.find_program().is_none()).collect();
+    if !missing.is_empty() {
+        let programs: Vec<&str> = missing.iter().map(|package| package.programs[0]).collect();
+        let programs = programs.join(" and ");
+        let title = format!("Install {programs}");
+        steps.run(&title, |progress| install(&missing, &programs, progress))?;
+    }
+    if let Some(package) = needed.iter().find(|package| package.find_program().is_none()) {
+        bail!("{} is still missing after installing it", package.programs[0]);
+    }
+    Ok(needed.map(|package| package.find_program().unwrap_or_default()))
 }
 
 impl SystemPackage {
@@ -42,9 +43,8 @@ impl SystemPackage {
     }
 }
 
-fn install(missing: &[&SystemPackage], progress: &StepDisplay) -> Result<()> {
-    let programs: Vec<&str> = missing.iter().map(|package| package.programs[0]).collect();
-    let programs = programs.join(" and ");
+/// Installs the `missing` packages. `programs` names them in error messages.
+fn install(missing: &[&SystemPackage], programs: &str, progress: &StepDisplay) -> Result<()> {
     ensure!(
         exec::find_program("apt-get").is_some(),
         "cannot find {programs}: use your system's package manager to install it, then try again"
@@ -55,7 +55,7 @@ fn install(missing: &[&SystemPackage], progress: &StepDisplay) -> Result<()> {
     let manual_command = format!("sudo apt-get install -y --no-install-recommends {names}");
     let is_root = exec::capture_stdout("id", &["-u"]).is_some_and(|id| id == "0");
     let may_install = is_root || exec::capture_stdout("sudo", &["-n", "true"]).is_some();
-    let announcement = format!("  installing system packages with apt-get: {names}");
+    let announcement = format!("  This installs system packages with apt-get: {names}");
     ensure!(
         may_install && progress.confirm(&announcement),
         "cannot find {programs}: run `{manual_command}`, then try again"

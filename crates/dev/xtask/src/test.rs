@@ -1,6 +1,8 @@
 //! `cargo xtask test`: runs the tests in groups, each with its own timing and log.
 //!
-//! A test's attribute and module decide when it runs; CONTRIBUTING.md has the table.
+//! By default, the native tests are those of the store and a few course tests, compiled without
+//! optimization. `--all` tests every crate, with the engine optimized. Within a crate, a test's
+//! attribute and module decide when it runs; CONTRIBUTING.md has the table.
 //!
 //! Later groups run even if an earlier one fails, so that one run reports all failures.
 
@@ -18,7 +20,7 @@ use crate::go;
 use crate::lab::{self, go_tests};
 use crate::page::{self, Profile, Trunk};
 use crate::results::{FailedTest, Results};
-use crate::steps::Steps;
+use crate::steps::{self, Steps};
 use crate::tools::{self, AXE, InstalledTools, MDBOOK, REVEAL, WASM_TARGET};
 use crate::{examples, wasm_runner};
 
@@ -33,18 +35,41 @@ const WEBKIT_MODULE: &str = "webkit::";
 /// Matches the tests that run only with `--extended`.
 const NIGHTLY_MODULE: &str = "nightly::";
 
+/// The packages whose native tests run by default: `crates/core`, and the end-to-end tests. The
+/// last two have no tests, but selecting them reuses the libraries that they were built with.
+const DEFAULT_PACKAGES: [&str; 7] =
+    ["types", "raft", "raftstore", "scheduler", "tests", "bindgen", "test-runner"];
+/// The default course tests: one each for TinyKV's raftstore, snapshots, membership changes and
+/// splits, and for the snapshots of 6.824's key-value service.
+const DEFAULT_COURSE_TESTS: [&str; 5] = [
+    "course::tinykv::basic_2b",
+    "course::tinykv::one_snapshot_2c",
+    "course::tinykv::basic_conf_change_3b",
+    "course::tinykv::one_split_3b",
+    "course::mit6824::snapshot_rpc_3b",
+];
+
+/// The end of the default run's summary.
+const LEFT_FOR_ALL: &str = "\
+Left for `cargo xtask test --all`:
+  - the native tests outside crates/core: checkers, simulations, lessons, the page's logic and the
+    other course tests
+  - the ignored tests, which are long searches
+  - the Raft core and the raftstore in a browser, and the workers in Firefox
+  - the other end-to-end tests, and the lab";
+
 /// The command that runs the tests that need no browser.
 const NATIVE_COMMAND: &str = "cargo xtask test --only native";
 
 /// Options of `test`.
 #[derive(Debug, Args)]
 pub(crate) struct Test {
-    /// Also run the ignored tests, the lab's tests, the other end-to-end tests in Chromium, and the
-    /// workers' tests in Firefox.
+    /// Also run the native tests outside `crates/core`, the ignored tests, the lab's tests, the
+    /// `core` group, the other end-to-end tests in Chromium, and the workers' tests in Firefox.
     #[arg(long)]
     all: bool,
     /// Also run the tests in `nightly` modules, the other tests in Firefox, the journeys in WebKit,
-    /// and the `core` group.
+    /// and the course tests in Chromium.
     #[arg(long, requires = "all")]
     extended: bool,
     /// Run the end-to-end tests on the release page, which takes minutes longer to build. Includes
@@ -69,7 +94,8 @@ enum Group {
     /// Components, store workers, IndexedDB and golden hashes, under `wasm-bindgen-test` in
     /// Chromium.
     Chromium,
-    /// The `raft`, `raftstore` and course tests, under `wasm-bindgen-test` in Chromium.
+    /// The tests of `raft` and `raftstore`, under `wasm-bindgen-test` in Chromium. `--extended`
+    /// adds the course tests.
     Core,
     /// End-to-end tests in Chromium.
     E2eChromium,
@@ -92,6 +118,20 @@ impl Group {
         self.to_possible_value().map_or_else(String::new, |value| value.get_name().to_owned())
     }
 
+    /// The title of the step that runs the group.
+    fn title(self) -> &'static str {
+        match self {
+            Self::Native => "Run the native tests",
+            Self::Go => "Test the Go kit",
+            Self::Chromium => "Test the workers and components in Chromium",
+            Self::Core => "Test the Raft core and the raftstore in Chromium",
+            Self::E2eChromium => "Test the page in Chromium",
+            Self::Firefox => "Test the workers in Firefox",
+            Self::E2eFirefox => "Test the page in Firefox",
+            Self::E2eWebkit => "Test the page in WebKit",
+        }
+    }
+
     fn browser(self) -> Option<Browser> {
         match self {
             Self::Native | Self::Go => None,
@@ -104,10 +144,12 @@ impl Group {
     /// Returns the command that reruns a single failed test.
     fn rerun_command(self, test: &FailedTest, options: &Test) -> String {
         let FailedTest { name, target, .. } = test;
-        let ignored = if options.includes_ignored() { "--include-ignored " } else { "" };
         match self {
             Self::Go => format!("go -C crates/lab/raftkit test -run {name} ./..."),
-            Self::Native => format!("cargo test {target} -- {ignored}--exact \"{name}\""),
+            Self::Native if options.includes_ignored() => {
+                format!("cargo test {target} -- --include-ignored --exact \"{name}\"")
+            }
+            Self::Native => format!("cargo test --profile dev {target} -- --exact \"{name}\""),
             _ => {
                 let all = if options.all { "--all " } else { "" };
                 let release = if options.release { "--release " } else { "" };
@@ -178,6 +220,9 @@ impl TestSite {
 /// Runs the selected groups.
 pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
     let groups = options.groups();
+    if !options.all && options.only.is_empty() {
+        println!("Running the default tests. On two cores, the first run takes 7 to 10 minutes.");
+    }
     let environment = TestEnvironment::prepare(options, &groups, steps)?;
     let run_batch = |batch: &[Group], steps: &mut Steps| -> Reports {
         let selected = batch.iter().filter(|group| groups.contains(group));
@@ -188,7 +233,10 @@ pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
         |steps| {
             if groups.contains(&Group::Native) {
                 let mut command = options.native_test_command();
-                steps.run_command("compile", command.args(["--no-run", "--tests"]))?;
+                steps.run_command(
+                    "Compile the native tests",
+                    command.args(["--no-run", "--tests"]),
+                )?;
             }
             // End-to-end tests are often idle, so run the native tests alongside them.
             steps.run_concurrently(
@@ -205,7 +253,7 @@ pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
     print_summary(options, reports, steps)
 }
 
-/// Runs the native workspace tests.
+/// Runs the native tests.
 fn run_native_tests(options: &Test, go: Option<&Path>, steps: &mut Steps) -> Result<TestReport> {
     let mut command = options.native_test_command();
     go::add_to_path(go, &mut command)?;
@@ -214,8 +262,15 @@ fn run_native_tests(options: &Test, go: Option<&Path>, steps: &mut Steps) -> Res
         // virtual time, so running slowly does not affect their results.
         command.args(["--config", "target.'cfg(unix)'.runner = 'nice'"]);
     }
-    command.args(["--no-fail-fast", "--"]);
-    run_test_command("native", command.args(options.test_binary_args()), steps)
+    command.args(["--no-fail-fast", "--"]).args(options.test_binary_args());
+    let mut report = run_test_command(Group::Native.title(), &mut command, steps)?;
+    if !options.includes_ignored() && options.rest.is_empty() {
+        let mut course = options.native_test_command();
+        course.args(["--package", "scenario", "--test", "suite", "--", "--exact"]);
+        course.args(DEFAULT_COURSE_TESTS);
+        report.merge(run_test_command("Run a few course tests", &mut course, steps)?);
+    }
+    Ok(report)
 }
 
 /// Runs the Go tests.
@@ -225,8 +280,8 @@ fn run_go_tests(options: &Test, go: Option<&Path>, steps: &mut Steps) -> Result<
         command.arg("-short");
     }
     go::add_to_path(go, &mut command)?;
-    let log = exec::report_dir("logs")?.join("go.log");
-    let result = steps.run("go", |progress| exec::run_logged(&mut command, &log, progress));
+    let result = steps.run_command(Group::Go.title(), &mut command);
+    let log = steps::log_path(Group::Go.title())?;
     Ok(TestReport {
         results: go_tests::parse_results(&std::fs::read_to_string(&log)?),
         error: result.err(),
@@ -286,19 +341,26 @@ impl TestEnvironment {
                 let targets = if skips_components { "--test wasm" } else { "--tests" };
                 let selection = format!("--package tests {targets}");
                 let mut command = self.wasm_test_command(group, &selection)?;
-                run_test_command(&group.name(), command.args(options.test_binary_args()), steps)
+                run_test_command(group.title(), command.args(options.test_binary_args()), steps)
             }
             // Skip the `#[ignore]` tests. They only repeat other tests with more seeds, and already
             // run natively.
             Group::Core => {
                 let mut core = self.wasm_test_command(group, "-p raft -p raftstore --tests")?;
-                let mut report = run_test_command("core", core.args(&options.rest), steps)?;
+                let mut report = run_test_command(group.title(), core.args(&options.rest), steps)?;
+                if !options.extended {
+                    return Ok(report);
+                }
                 let mut course = self.wasm_test_command(group, "-p scenario --test suite")?;
                 course.args(&options.rest);
                 if options.rest.is_empty() {
                     course.arg("course::");
                 }
-                report.merge(run_test_command("course", &mut course, steps)?);
+                report.merge(run_test_command(
+                    "Run the course tests in Chromium",
+                    &mut course,
+                    steps,
+                )?);
                 Ok(report)
             }
             Group::E2eChromium | Group::E2eFirefox | Group::E2eWebkit => {
@@ -329,13 +391,16 @@ impl TestEnvironment {
     fn run_e2e_tests(&self, group: Group, options: &Test, steps: &mut Steps) -> Result<TestReport> {
         let site = self.site.as_ref().context("the page was not built")?;
         let page = if options.release { page::dist_dir() } else { site.page.clone() };
-        let cli = engine_tools::build(options.packages(), steps)?;
         let mut command = e2e_command(["--test", "e2e"]);
-        command.args(options.packages()).arg("--no-fail-fast");
+        command.args(options.cargo_args()).arg("--no-fail-fast");
+        // The default journeys need no command line.
+        if options.includes_ignored() || !options.rest.is_empty() {
+            command.env("E2E_TOOLS", engine_tools::build(&options.cargo_args(), steps)?);
+        }
         if options.includes_ignored() {
             command.env("E2E_CHECK_RAFT", lab::build_cli(steps)?);
         }
-        command.env("E2E_DIST", &page).env("E2E_TOOLS", &cli);
+        command.env("E2E_DIST", &page);
         command.envs(site.asset_paths.iter().cloned());
         self.browser(group)?.configure(&mut command);
         go::add_to_path(self.go.as_deref(), &mut command)?;
@@ -359,7 +424,7 @@ impl TestEnvironment {
         if group != Group::E2eWebkit {
             command.args(["--skip", WEBKIT_MODULE]);
         }
-        run_test_command(&group.name(), &mut command, steps)
+        run_test_command(group.title(), &mut command, steps)
     }
 }
 
@@ -368,7 +433,7 @@ impl Test {
         let mut groups: BTreeSet<Group> = match self.only.as_slice() {
             [] if self.extended => Group::value_variants().iter().copied().collect(),
             [] if self.all => {
-                DEFAULT_GROUPS.into_iter().chain([Group::Go, Group::Firefox]).collect()
+                DEFAULT_GROUPS.into_iter().chain([Group::Go, Group::Core, Group::Firefox]).collect()
             }
             [] => DEFAULT_GROUPS.into(),
             only => only.iter().copied().collect(),
@@ -383,19 +448,23 @@ impl Test {
         groups
     }
 
-    /// Selects the packages of every native build: the playground, or the lab too. A narrower
-    /// selection could change the enabled features and trigger a rebuild.
-    fn packages(&self) -> &'static [&'static str] {
-        if self.includes_ignored() { &["--workspace"] } else { &[] }
+    /// Selects the profile and the packages of every native build. Another selection could change
+    /// the enabled features and trigger a rebuild.
+    fn cargo_args(&self) -> Vec<&'static str> {
+        if self.includes_ignored() {
+            return vec!["--profile", "test", "--workspace"];
+        }
+        let packages = DEFAULT_PACKAGES.into_iter().flat_map(|package| ["-p", package]);
+        ["--profile", "dev"].into_iter().chain(packages).collect()
     }
 
     fn native_test_command(&self) -> Command {
         let mut command = exec::cargo();
-        command.arg("test").args(self.packages());
+        command.arg("test").args(self.cargo_args());
         command
     }
 
-    /// Whether the ignored tests and the lab's tests run.
+    /// Whether the ignored tests and the tests of every crate run.
     fn includes_ignored(&self) -> bool {
         self.all || self.release
     }
@@ -426,11 +495,11 @@ pub(crate) fn e2e_command(target: [&str; 2]) -> Command {
 }
 
 /// Runs a test command and parses its results, even if it fails.
-fn run_test_command(name: &str, command: &mut Command, steps: &mut Steps) -> Result<TestReport> {
-    let log = exec::report_dir("logs")?.join(format!("{name}.log"));
+fn run_test_command(title: &str, command: &mut Command, steps: &mut Steps) -> Result<TestReport> {
+    let log = steps::log_path(title)?;
     // Disable backtraces, so that the log ends with the failure message.
     command.env("RUST_BACKTRACE", "0");
-    let result = steps.run(name, |progress| exec::run_logged(command, &log, progress));
+    let result = steps.run_command(title, command);
     let text = std::fs::read(&log).with_context(|| format!("cannot read {}", log.display()))?;
     Ok(TestReport { results: Results::parse(&String::from_utf8_lossy(&text)), error: result.err() })
 }
@@ -463,7 +532,11 @@ fn print_summary(options: &Test, reports: Reports, steps: &mut Steps) -> Result<
         total_failed += failed;
         table += &format!("{name:14}{passed:>8}{failed:>8}{ignored:>9}\n");
     }
-    println!("{table}\n{total_passed} passed, {total_failed} failed");
+    println!("{table}");
+    if !options.includes_ignored() {
+        println!("{LEFT_FOR_ALL}\n");
+    }
+    println!("{total_passed} passed, {total_failed} failed");
     ensure!(errors.is_empty(), "{}", errors.join("\n       "));
     Ok(())
 }
@@ -474,4 +547,31 @@ fn print_failure(group: Group, test: &FailedTest, options: &Test) {
         println!("  {line}");
     }
     println!("to run only this test: {}", group.rerun_command(test, options));
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::files::read_text;
+
+    #[test]
+    fn default_tests_cover_every_core_crate() -> Result<()> {
+        for entry in std::fs::read_dir(exec::root().join("crates/core"))? {
+            let dir = entry?.path();
+            let is_selected = DEFAULT_PACKAGES.iter().any(|package| dir.ends_with(package));
+            assert!(is_selected || !dir.is_dir(), "{} is not tested by default", dir.display());
+        }
+        Ok(())
+    }
+
+    /// A filter that matches nothing would pass silently.
+    #[test]
+    fn default_course_tests_exist() -> Result<()> {
+        let source = read_text(&exec::root().join("crates/teach/scenario/tests/suite/course.rs"))?;
+        for test in DEFAULT_COURSE_TESTS {
+            let name = test.rsplit("::").next();
+            assert!(source.split_whitespace().any(|word| Some(word) == name), "{test}");
+        }
+        Ok(())
+    }
 }

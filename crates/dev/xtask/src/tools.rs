@@ -15,7 +15,7 @@ use anyhow::{Context, Result, anyhow, bail, ensure};
 
 use crate::exec;
 use crate::files::hex_digest;
-use crate::steps::{StepDisplay, Steps};
+use crate::steps::{self, StepDisplay, Steps};
 
 /// The target that the page is compiled for.
 pub(crate) const WASM_TARGET: &str = "wasm32-unknown-unknown";
@@ -40,6 +40,19 @@ enum Source {
     Npm(&'static str),
     /// Installs with `pip install`. The field is the subdirectory that contains the program.
     Pip(&'static str),
+}
+
+impl Source {
+    /// Describes the installation, to complete the sentence "Trying to …".
+    fn action(self) -> &'static str {
+        match self {
+            Self::Release(_) => "download it from GitHub",
+            Self::Conda => "install it from conda-forge",
+            Self::Cargo(_) => "compile it from source, which takes minutes",
+            Self::Npm(_) => "install it from npm",
+            Self::Pip(_) => "install it from PyPI",
+        }
+    }
 }
 
 /// The archives of an official release.
@@ -216,14 +229,17 @@ pub(crate) struct InstalledTools {
     dirs: Vec<PathBuf>,
 }
 
-/// Installs the WebAssembly target and `tools` if they are missing. The installation is reported as
-/// a single step in `steps`.
+/// Installs the WebAssembly target and `tools` if they are missing, each as one step.
 pub(crate) fn prepare(tools: &[Tool], steps: &mut Steps) -> Result<InstalledTools> {
-    steps.run("tools", |progress| {
-        add_wasm_target()?;
-        let dirs = tools.iter().map(|tool| tool.ensure_installed(progress));
-        Ok(InstalledTools { dirs: dirs.collect::<Result<_>>()? })
-    })
+    add_wasm_target(steps)?;
+    let mut dirs = Vec::new();
+    for tool in tools {
+        dirs.push(match tool.find_installed()? {
+            Some(dir) => dir,
+            None => steps.run(&tool.step_title(), |progress| tool.install(progress))?,
+        });
+    }
+    Ok(InstalledTools { dirs })
 }
 
 /// A file to download.
@@ -249,13 +265,32 @@ impl Release {
     }
 }
 
-/// A download that someone has changed. Unlike an unreachable host, the user must hear of it.
+/// A download that was modified. Unlike an unreachable host, this stops the installation.
 #[derive(Debug, thiserror::Error)]
 #[error("{url} has the checksum {found} instead of {expected}; check your proxy or mirror")]
 struct WrongChecksum {
     url: String,
     found: String,
     expected: String,
+}
+
+/// Reports that the source `failed` did not work and that `next` replaces it.
+///
+/// # Errors
+///
+/// Returns `error` if it is a wrong checksum, which no other source may hide.
+fn fall_back(
+    error: anyhow::Error,
+    failed: Source,
+    next: Source,
+    progress: &StepDisplay,
+) -> Result<()> {
+    if error.is::<WrongChecksum>() {
+        return Err(error);
+    }
+    progress.println(&format!("  Cannot {}: {}", failed.action(), error.root_cause()));
+    progress.println(&format!("  Trying to {}.", next.action()));
+    Ok(())
 }
 
 pub(crate) fn has_micromamba() -> bool {
@@ -269,28 +304,21 @@ pub(crate) fn cache_dir() -> Result<PathBuf> {
 }
 
 impl Tool {
-    /// Installs the tool if it is missing and returns the directory that contains its program.
-    pub(crate) fn ensure_installed(&self, progress: &StepDisplay) -> Result<PathBuf> {
-        if let Some(program) = self.find_on_path()
-            && let Some(dir) = program.parent()
-        {
-            return Ok(dir.to_path_buf());
+    fn step_title(&self) -> String {
+        format!("Install {} {}", self.name, self.version)
+    }
+
+    fn install_dir(&self) -> Result<PathBuf> {
+        Ok(cache_dir()?.join(format!("{}-{}", self.name, self.version)))
+    }
+
+    /// Returns the directory that contains the program, or `None` if the tool is not installed.
+    fn find_installed(&self) -> Result<Option<PathBuf>> {
+        if let Some(program) = self.find_on_path() {
+            return Ok(program.parent().map(Path::to_path_buf));
         }
-        let cache = cache_dir()?;
-        let install_dir = cache.join(format!("{}-{}", self.name, self.version));
-        let bin_dir = install_dir.join(self.bin_subdir());
-        if exec::find_in(&bin_dir, self.program).is_some() {
-            return Ok(bin_dir);
-        }
-        std::fs::create_dir_all(&cache)
-            .with_context(|| format!("cannot create {}", cache.display()))?;
-        // Another clone may be installing tools concurrently.
-        let lock = File::create(cache.join(".lock")).context("cannot create the lock file")?;
-        lock.lock().context("cannot lock the tool cache")?;
-        if exec::find_in(&bin_dir, self.program).is_none() {
-            self.install(&install_dir, progress)?;
-        }
-        Ok(bin_dir)
+        let bin_dir = self.install_dir()?.join(self.bin_subdir());
+        Ok(exec::find_in(&bin_dir, self.program).map(|_| bin_dir))
     }
 
     /// The subdirectory of an installation that contains the program.
@@ -306,40 +334,53 @@ impl Tool {
         exec::find_program(self.program).filter(|program| self.has_pinned_version(program))
     }
 
-    fn install(&self, dir: &Path, progress: &StepDisplay) -> Result<()> {
+    /// Installs the tool from the first source that works, and returns the directory that contains
+    /// its program.
+    fn install(&self, progress: &StepDisplay) -> Result<PathBuf> {
+        let cache = cache_dir()?;
+        std::fs::create_dir_all(&cache)
+            .with_context(|| format!("cannot create {}", cache.display()))?;
+        // Another clone may be installing tools concurrently.
+        let lock = File::create(cache.join(".lock")).context("cannot create the lock file")?;
+        lock.lock().context("cannot lock the tool cache")?;
+        if let Some(dir) = self.find_installed()? {
+            return Ok(dir);
+        }
+
         let Self { name, version, .. } = self;
-        progress.println(&format!("  installing {name} {version} into {}", dir.display()));
+        let dir = self.install_dir()?;
         let partial = dir.with_extension("partial");
-        exec::remove_dir(dir)?;
-        let log = exec::report_dir("logs")?.join(format!("install-{name}.log"));
-        let install_from = |source| {
-            exec::remove_dir(&partial)?;
-            let mut command = match source {
-                Source::Release(release) => {
-                    let archive = release.archive(version, OS, ARCH);
-                    return self
-                        .download(&archive.context("no release for this system")?, &partial);
-                }
-                Source::Conda => self.conda_install_command(&partial),
-                Source::Cargo(features) => self.cargo_install_command(features, &partial),
-                Source::Npm(_) => self.npm_install_command(&partial)?,
-                Source::Pip(_) => self.pip_install_command(&partial)?,
-            };
-            exec::run_logged(&mut command, &log, progress)?;
-            // On Windows, a conda package may use another directory.
-            let program = exec::find_in(&partial.join(self.bin_subdir()), self.program);
-            ensure!(program.is_some(), "the package has no {}/{}", self.bin_subdir(), self.program);
-            Ok(())
-        };
-        let mut installed = install_from(self.sources[0]);
-        for fallback in &self.sources[1..] {
-            if installed.as_ref().is_err_and(|error| !error.is::<WrongChecksum>()) {
-                installed = install_from(*fallback);
-            }
+        let mut installed = self.install_from(self.sources[0], &partial, progress);
+        for &[failed, next] in self.sources.array_windows() {
+            let Err(error) = installed else { break };
+            fall_back(error, failed, next, progress)?;
+            installed = self.install_from(next, &partial, progress);
         }
         installed.with_context(|| format!("cannot install {name} {version}"))?;
-        std::fs::rename(&partial, dir)
-            .with_context(|| format!("cannot move {name} to {}", dir.display()))
+        exec::remove_dir(&dir)?;
+        std::fs::rename(&partial, &dir)
+            .with_context(|| format!("cannot move {name} to {}", dir.display()))?;
+        progress.println(&format!("  Installed in {}", dir.display()));
+        Ok(dir.join(self.bin_subdir()))
+    }
+
+    fn install_from(&self, source: Source, dir: &Path, progress: &StepDisplay) -> Result<()> {
+        exec::remove_dir(dir)?;
+        let mut command = match source {
+            Source::Release(release) => {
+                let archive = release.archive(self.version, OS, ARCH);
+                return self.download(&archive.context("no release for this system")?, dir);
+            }
+            Source::Conda => self.conda_install_command(dir)?,
+            Source::Cargo(features) => self.cargo_install_command(features, dir),
+            Source::Npm(_) => self.npm_install_command(dir)?,
+            Source::Pip(_) => self.pip_install_command(dir)?,
+        };
+        exec::run_logged(&mut command, &steps::log_path(&self.step_title())?, progress)?;
+        // On Windows, a conda package may use another directory.
+        let program = exec::find_in(&dir.join(self.bin_subdir()), self.program);
+        ensure!(program.is_some(), "the package has no {}/{}", self.bin_subdir(), self.program);
+        Ok(())
     }
 
     /// Downloads an official release into `dir/bin`. Fails within seconds if the host is
@@ -347,10 +388,11 @@ impl Tool {
     fn download(&self, Archive { url, sha256 }: &Archive, dir: &Path) -> Result<()> {
         std::fs::create_dir_all(dir)?;
         let name = url.rsplit('/').next().unwrap_or_default();
-        let mut curl = exec::command("curl");
-        curl.args(["--fail", "--location", "--connect-timeout", "5"]);
+        let mut curl = exec::command(exec::find_program("curl").context("curl is not installed")?);
+        curl.args(["--silent", "--show-error", "--fail", "--location", "--connect-timeout", "5"]);
         curl.args(["--speed-limit", "10000", "--speed-time", "15", url, "--output", name]);
-        exec::run(curl.current_dir(dir))?;
+        let output = curl.current_dir(dir).output().context("cannot start curl")?;
+        ensure!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr).trim());
         let digest = hex_digest(&std::fs::read(dir.join(name))?);
         ensure!(
             digest == *sha256,
@@ -398,13 +440,14 @@ impl Tool {
         command
     }
 
-    fn conda_install_command(&self, dir: &Path) -> Command {
+    fn conda_install_command(&self, dir: &Path) -> Result<Command> {
+        ensure!(has_micromamba(), "{MICROMAMBA} is not installed");
         let mut command = exec::command(MICROMAMBA);
         command.args(["create", "--yes", "--quiet", "--override-channels"]);
         command.args(["--channel", "conda-forge", "--prefix"]);
         command.arg(dir);
         command.arg(format!("{}=={}", self.name, self.version));
-        command
+        Ok(command)
     }
 
     fn npm_install_command(&self, dir: &Path) -> Result<Command> {
@@ -451,7 +494,7 @@ fn contains_version(text: &str, version: &str) -> bool {
 }
 
 /// Installs the WebAssembly target if it is missing, as in a fresh Rust installation.
-pub(crate) fn add_wasm_target() -> Result<()> {
+pub(crate) fn add_wasm_target(steps: &mut Steps) -> Result<()> {
     let sysroot = exec::capture_stdout("rustc", &["--print", "sysroot"])
         .context("cannot run `rustc`: install Rust from https://rustup.rs and try again")?;
     let library = Path::new(&sysroot).join("lib/rustlib").join(WASM_TARGET);
@@ -465,15 +508,29 @@ pub(crate) fn add_wasm_target() -> Result<()> {
         );
     };
     let mut command = exec::command(rustup);
-    let status = command.args(["target", "add", WASM_TARGET]).status()?;
-    ensure!(status.success(), "`rustup target add {WASM_TARGET}` failed");
-    Ok(())
+    command.args(["target", "add", WASM_TARGET]);
+    steps.run_command("Install Rust's WebAssembly target", &mut command)
 }
 
 /// Whether `dir` has the program `name` of the pinned `wasm-bindgen` version.
 fn has_bindgen_program(dir: &Path, name: &str) -> bool {
     exec::find_in(dir, name).is_some()
         && WASM_BINDGEN.has_pinned_version(&dir.join(WASM_BINDGEN.program))
+}
+
+/// Downloads `wasm-bindgen`, or else compiles it, and returns the directory of the program `name`.
+fn install_bindgen_program(name: &str, progress: &StepDisplay) -> Result<PathBuf> {
+    let error = match WASM_BINDGEN.install(progress) {
+        Ok(dir) if has_bindgen_program(&dir, name) => return Ok(dir),
+        Ok(dir) => anyhow!("the installation in {} has no {name}", dir.display()),
+        Err(error) => error,
+    };
+    fall_back(error, WASM_BINDGEN.sources[0], Source::Cargo(""), progress)?;
+    let mut cargo = exec::cargo();
+    // Without `--package`, both programs get the same features and share their libraries.
+    cargo.args(["build", "--bin", WASM_BINDGEN.program, "--bin", name]);
+    exec::run_logged(&mut cargo, &steps::log_path(&format!("Compile {name}"))?, progress)?;
+    Ok(exec::target_dir().join("debug"))
 }
 
 impl InstalledTools {
@@ -489,24 +546,15 @@ impl InstalledTools {
     }
 
     fn with_bindgen_program(mut self, name: &str, steps: &mut Steps) -> Result<Self> {
-        let log = exec::report_dir("logs")?.join(format!("{name}.log"));
-        let dir = steps.run(name, |progress| {
-            let compiled = exec::target_dir().join("debug");
-            if has_bindgen_program(&compiled, name) {
-                return Ok(compiled);
+        let compiled = exec::target_dir().join("debug");
+        let mut candidates = WASM_BINDGEN.find_installed()?.into_iter().chain([compiled]);
+        let dir = match candidates.find(|dir| has_bindgen_program(dir, name)) {
+            Some(dir) => dir,
+            None => {
+                let title = format!("Install {name} {}", WASM_BINDGEN.version);
+                steps.run(&title, |progress| install_bindgen_program(name, progress))?
             }
-            if let Ok(installed) = WASM_BINDGEN.ensure_installed(progress)
-                && has_bindgen_program(&installed, name)
-            {
-                return Ok(installed);
-            }
-            let mut cargo = exec::cargo();
-            // `--workspace` resolves the same features for both programs and the native tests, so
-            // that the libraries they share are compiled once.
-            cargo.args(["build", "--bin", WASM_BINDGEN.program, "--bin", name]);
-            exec::run_logged(&mut cargo, &log, progress)?;
-            Ok(compiled)
-        })?;
+        };
         self.dirs.push(dir);
         Ok(self)
     }
@@ -574,6 +622,17 @@ mod tests {
                 }
             }
         }
+    }
+
+    #[test]
+    fn only_a_wrong_checksum_prevents_the_fallback() -> Result<()> {
+        let tampered = WrongChecksum { url: "u".into(), found: "1".into(), expected: "2".into() };
+        let tampered = anyhow!(tampered).context("cannot install wasm-bindgen");
+        let (failed, next) = (WASM_BINDGEN.sources[0], Source::Cargo(""));
+        Steps::new().run("Install", |progress| {
+            assert!(fall_back(tampered, failed, next, progress).is_err());
+            fall_back(anyhow!("could not resolve host"), failed, next, progress)
+        })
     }
 
     #[cfg(unix)]

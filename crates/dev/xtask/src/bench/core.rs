@@ -83,12 +83,14 @@ pub(super) fn run(options: &CoreBench, steps: &mut Steps) -> Result<Vec<Measurem
     let mut measurements = Vec::new();
     for (platform, build) in PLATFORMS {
         let timing_program = build(&[], steps)?;
-        let timed = steps
-            .run(platform, |progress| measure_all(&timing_program, options.rounds, progress))?;
+        let timed = steps.run(&format!("Measure speed ({platform})"), |progress| {
+            measure_all(&timing_program, options.rounds, progress)
+        })?;
         let counting_program = build(&["--features=count"], steps)?;
         // Allocation counts are deterministic, so one round is enough.
-        let counted =
-            steps.run(platform, |progress| measure_all(&counting_program, 1, progress))?;
+        let counted = steps.run(&format!("Count allocations ({platform})"), |progress| {
+            measure_all(&counting_program, 1, progress)
+        })?;
         for (index, benchmark) in BENCHMARKS.iter().enumerate() {
             let name = format!("{}.{platform}", benchmark.name);
             let context = || format!("{name} cannot be compared");

@@ -119,7 +119,7 @@ pub(crate) fn run(options: &PageBench, steps: &mut Steps) -> Result<()> {
     }
 
     // If one benchmark fails, the results of the others are still printed.
-    let benchmark_result = steps.run_command("measure", &mut command);
+    let benchmark_result = steps.run_command("Measure the page", &mut command);
     let mut measurements = Vec::new();
     for file in saved_benchmark_files()? {
         measurements.extend(load_saved_json::<Vec<Measurement>>(&file)?);

@@ -41,7 +41,7 @@ impl Program {
         compile(cargo.args(["--target", WASM_TARGET]).args(cargo_args), steps)?;
         let dir = exec::target_dir().join("bench-programs");
         let mut bindgen = tools.bindgen_command("release/core_bench.wasm", "nodejs", &dir)?;
-        steps.run_command("bind-core-bench", &mut bindgen)?;
+        steps.run_command("Generate JavaScript for the benchmark", &mut bindgen)?;
         Ok(Self::Wasm(dir.join("core_bench.js")))
     }
 
@@ -64,7 +64,7 @@ impl Program {
 fn compile(cargo: &mut Command, steps: &mut Steps) -> Result<()> {
     cargo.args(["--release", "--manifest-path", MANIFEST]);
     cargo.env("CARGO_TARGET_DIR", exec::target_dir());
-    steps.run_command("compile-core-bench", cargo)
+    steps.run_command("Compile the benchmark", cargo)
 }
 
 /// Returns the median, or an error if `values` is empty.

@@ -10,7 +10,7 @@ use crate::{exec, files, go};
 
 /// One invocation of `go vet`.
 struct Vet {
-    name: &'static str,
+    title: &'static str,
     module: &'static str,
     packages: &'static [&'static str],
     is_wasm: bool,
@@ -19,40 +19,45 @@ struct Vet {
 /// The fixtures' other packages do not compile on their own: they need the course's files from
 /// `crates/lab/fixtures/lab/mutex`, or Badger.
 const VETS: [Vet; 4] = [
-    Vet { name: "go-vet", module: "crates/lab/raftkit", packages: &["./..."], is_wasm: false },
+    Vet {
+        title: "Vet the Go kit",
+        module: "crates/lab/raftkit",
+        packages: &["./..."],
+        is_wasm: false,
+    },
     // Only these packages have code that is specific to WebAssembly.
     Vet {
-        name: "go-vet-wasm",
+        title: "Vet the Go kit for WebAssembly",
         module: "crates/lab/raftkit",
         packages: &[".", "./internal/host"],
         is_wasm: true,
     },
     Vet {
-        name: "go-vet-lab",
+        title: "Vet the 6.824 fixture",
         module: "crates/lab/fixtures/lab",
         packages: &["./kvraft", "./labrpc", "./mutex", "./shardctrler", "./shardkv"],
         is_wasm: false,
     },
     Vet {
-        name: "go-vet-tinykv",
+        title: "Vet the TinyKV fixture",
         module: "crates/lab/fixtures/tinykv",
         packages: &["./log", "./proto/...", "./raft"],
         is_wasm: false,
     },
 ];
 
-/// Installs Go if necessary, runs all checks, and returns the names of those that failed. If `fix`
+/// Installs Go if necessary, runs all checks, and returns the titles of those that failed. If `fix`
 /// is true, the sources are formatted first.
 pub(crate) fn run(fix: bool, steps: &mut Steps) -> Result<Vec<&'static str>> {
     let go_dir = go::prepare(steps)?;
     let go_dir = go_dir.as_deref();
     let mut failed = Vec::new();
-    if steps.run("gofmt", |_| check_format(go_dir, fix)).is_err() {
-        failed.push("gofmt");
+    if steps.run("Check Go formatting", |_| check_format(go_dir, fix)).is_err() {
+        failed.push("Check Go formatting");
     }
     for vet in &VETS {
-        if steps.run_command(vet.name, &mut vet.command(go_dir)?).is_err() {
-            failed.push(vet.name);
+        if steps.run_command(vet.title, &mut vet.command(go_dir)?).is_err() {
+            failed.push(vet.title);
         }
     }
     Ok(failed)

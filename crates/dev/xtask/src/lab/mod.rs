@@ -30,7 +30,7 @@ fn source_dir() -> PathBuf {
 
 /// Compiles the lab's programs, and returns the Trunk command that completes its page.
 fn trunk_command(trunk: &Trunk, subcommand: &str, steps: &mut Steps) -> Result<Command> {
-    page::compile_programs("lab-app", trunk.profile, steps)?;
+    page::compile_programs("the lab", "lab-app", trunk.profile, steps)?;
     exec::report_dir("page")?;
     let mut command = trunk.command(subcommand)?;
     command.current_dir(source_dir().join("app"));
@@ -40,7 +40,7 @@ fn trunk_command(trunk: &Trunk, subcommand: &str, steps: &mut Steps) -> Result<C
 /// Builds the lab into its directory in `site`.
 pub(crate) fn add_to_site(trunk: &Trunk, site: &Path, steps: &mut Steps) -> Result<()> {
     let mut command = trunk_command(trunk, "build", steps)?;
-    steps.run_command("trunk-lab", command.arg("--dist").arg(site.join(SITE_DIR)))
+    steps.run_command("Assemble the lab with Trunk", command.arg("--dist").arg(site.join(SITE_DIR)))
 }
 
 /// Returns the command that serves the lab, and a playground for its links to lead to.
@@ -71,7 +71,9 @@ pub(crate) fn finish_page() -> Result<()> {
 
 /// Builds the command line, reusing the crates compiled for the native tests.
 pub(crate) fn build_cli(steps: &mut Steps) -> Result<PathBuf> {
-    steps.run_command(CLI, exec::cargo().args(["build", "--workspace", "--bin", CLI]))?;
+    let mut cargo = exec::cargo();
+    cargo.args(["build", "--workspace", "--profile", "test", "--bin", CLI]);
+    steps.run_command("Compile the lab's command line", &mut cargo)?;
     Ok(engine_tools::binary_path(CLI))
 }
 

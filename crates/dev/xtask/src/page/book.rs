@@ -22,7 +22,8 @@ pub(super) fn build(dist: &Path, steps: &mut Steps) -> Result<()> {
     sources.write(&staging)?;
     let mut mdbook = exec::command(tools::prepare(&[MDBOOK], steps)?.program_path("mdbook")?);
     mdbook.arg("build").arg(staging);
-    steps.run_command("docs", mdbook.arg("--dest-dir").arg(dist.join("docs")))?;
+    steps
+        .run_command("Build the documentation", mdbook.arg("--dest-dir").arg(dist.join("docs")))?;
 
     // The page shows its link to the documentation only if `<html>` has the `data-docs` attribute.
     let mut page = Files::from_dir(dist)?;

@@ -42,9 +42,9 @@ pub(crate) struct Trunk {
 impl Trunk {
     /// Installs the missing tools, and compiles the page's programs at the same time.
     pub(crate) fn prepare(profile: Profile, steps: &mut Steps) -> Result<Self> {
-        tools::prepare(&[], steps)?;
+        tools::add_wasm_target(steps)?;
         let (compiled, trunk) = steps.run_concurrently(
-            |steps| compile_programs("programs", profile, steps),
+            |steps| compile_programs("the page", "programs", profile, steps),
             |steps| Self::install(profile, steps),
         )?;
         compiled.and(trunk)
@@ -81,7 +81,10 @@ impl Trunk {
 
     /// Builds the page into `dir`.
     pub(crate) fn build(&self, dir: &Path, steps: &mut Steps) -> Result<()> {
-        steps.run_command("trunk", self.command("build")?.arg("--dist").arg(dir))
+        steps.run_command(
+            "Assemble the page with Trunk",
+            self.command("build")?.arg("--dist").arg(dir),
+        )
     }
 
     /// Builds the `hooks` program into `target/page/hooks`. End-to-end tests use it to control the
@@ -89,22 +92,26 @@ impl Trunk {
     pub(crate) fn build_test_hooks(&self, steps: &mut Steps) -> Result<()> {
         let mut compile = cargo_build_command("quick");
         compile.args(PROGRAM_AND_TEST_PACKAGE_ARGS);
-        steps.run_command("hooks", compile.args(["--bin", "hooks"]))?;
+        steps.run_command("Compile the page's test hooks", compile.args(["--bin", "hooks"]))?;
         let dir = exec::report_dir("page/hooks")?;
         let mut bindgen = self.tools.bindgen_command("quick/hooks.wasm", "web", &dir)?;
-        steps.run_command("bind-hooks", &mut bindgen)
+        steps.run_command("Generate JavaScript for the test hooks", &mut bindgen)
     }
 }
 
-/// Compiles the page's WebAssembly binaries in parallel before Trunk runs, because Trunk would link
-/// them one at a time.
-pub(crate) fn compile_programs(package: &str, profile: Profile, steps: &mut Steps) -> Result<()> {
-    let name = match profile {
-        Profile::Quick => "quick",
-        Profile::Release => "release",
+/// Compiles the WebAssembly binaries of `package` in parallel before Trunk runs, because Trunk
+/// would link them one at a time. `page` names them in the step's title.
+pub(crate) fn compile_programs(
+    page: &str,
+    package: &str,
+    profile: Profile,
+    steps: &mut Steps,
+) -> Result<()> {
+    let (mut cargo, title) = match profile {
+        Profile::Quick => (cargo_build_command("quick"), format!("Compile {page}")),
+        Profile::Release => (cargo_build_command("release"), format!("Compile {page} for release")),
     };
-    let mut cargo = cargo_build_command(name);
-    steps.run_command(&format!("{package}-{name}"), cargo.args(["--package", package]))
+    steps.run_command(&title, cargo.args(["--package", package]))
 }
 
 fn cargo_build_command(profile: &str) -> Command {

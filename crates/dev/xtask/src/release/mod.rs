@@ -50,7 +50,7 @@ pub(crate) fn run(options: &Release, steps: &mut Steps) -> Result<()> {
     }
     let page = Files::from_dir(&options.page.clone().unwrap_or_else(page::dist_dir))?;
     let dir = exec::report_dir("release-files")?;
-    steps.run("package", |_| match &options.published {
+    steps.run("Package the release", |_| match &options.published {
         Some(archives) => write_hosted_site(page, archives, &dir.join(PACKAGE_NAME)),
         None => write_release(&build_site(page)?, &dir),
     })?;
