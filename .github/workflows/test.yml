@@ -80,3 +80,5 @@ jobs:
       - run: .ci/smoke
         shell: bash
       - run: cargo xtask test
+      # The default tests leave out the tools, which have most of the code that depends on the system.
+      - run: cargo test --profile dev -p xtask -p cli

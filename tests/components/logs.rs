@@ -28,6 +28,7 @@ async fn entry_is_dashed_until_it_commits() {
 
     page.put("x", "1").await;
     assert_eq!(page.data_attr(&cell(leader, 2), "committed"), "true");
+    assert!(page.has_element(&(cell(leader, 2) + ".logs__cell--committed")));
     for store in page.followers() {
         page.act(Action::Crash { store }).await;
     }
@@ -35,6 +36,7 @@ async fn entry_is_dashed_until_it_commits() {
     page.act(Action::Submit { command, via: Some(leader) }).await;
     page.wait_for_store(leader, |store| store.durable.get() == 3).await;
     assert_eq!(page.data_attr(&cell(leader, 3), "committed"), "false");
+    assert!(page.has_element(&(cell(leader, 3) + ".logs__cell--uncommitted")));
     assert_eq!(
         page.text(&(cell(leader, 3) + " .visually-hidden")),
         format!("{leader}, index 3, term 1: put y = 2, not known to be committed")

@@ -1,7 +1,7 @@
 # Runs a million soak seeds as a Kubernetes Indexed Job. Each pod derives its range from its index.
 #   kubectl apply -f docs/internals/soak/kubernetes.yaml
-# The image must contain this repository in /work, built with `cargo build -p cli`. Results are
-# written to the persistent volume.
+# The image must contain this repository in /work, built with
+# `cargo build --profile test -p cli`. Results are written to the persistent volume.
 apiVersion: batch/v1
 kind: Job
 metadata:

@@ -9,7 +9,7 @@
 #SBATCH --output=soak-%a.log
 set -eu
 cd "$SLURM_SUBMIT_DIR"
-# Run `cargo build -p cli` before submitting the job.
+# Run `cargo build --profile test -p cli` before submitting the job.
 first=$((SLURM_ARRAY_TASK_ID * 10000))
 exec "${CARGO_TARGET_DIR:-target}/debug/cli" soak --seeds "$first..$((first + 10000))" \
     --jobs "$SLURM_CPUS_PER_TASK"

@@ -131,7 +131,9 @@ pub(crate) fn run_logged(command: &mut Command, log: &Path, progress: &StepDispl
         }
         if cargo_count(&line).is_none() {
             writeln!(file, "{line}").context("cannot write the log")?;
-            tail.push_back(line);
+            if !line.is_empty() {
+                tail.push_back(line);
+            }
         }
         if tail.len() > MAX_LOG_LINES {
             tail.pop_front();

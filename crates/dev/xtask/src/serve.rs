@@ -1,5 +1,6 @@
 //! `cargo xtask serve`: installs the missing tools and runs `trunk serve`.
 
+use std::io::{self, BufRead, BufReader, Write};
 use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, SocketAddr, TcpListener, TcpStream};
 use std::process::Child;
 use std::time::Duration;
@@ -56,13 +57,12 @@ pub(crate) fn run(options: &Serve, steps: &mut Steps) -> Result<()> {
     };
     command.args(["--address", &socket.ip().to_string(), "--port", &socket.port().to_string()]);
     // Trunk starts one Cargo for each program, and they all report waiting for each other's locks.
-    // Warnings and errors are still printed.
-    command.args(["--log", "warn"]).env("CARGO_TERM_QUIET", "true");
+    // Warnings, errors, and the start and end of each build are still printed.
+    command.args(["--log", "warn,trunk::build=info"]).env("CARGO_TERM_QUIET", "true");
+    println!("Assemble the page with Trunk and start its server …");
     let mut server = command.spawn().context("cannot start Trunk")?;
     let socket = local_address(socket);
-    steps.run("Assemble the page and start the server", |_| {
-        wait_until_listening(&mut server, socket)
-    })?;
+    wait_until_served(&mut server, socket)?;
 
     let url = format!("http://{socket}/{path}");
     if !options.no_open
@@ -88,15 +88,24 @@ fn local_address(mut socket: SocketAddr) -> SocketAddr {
     socket
 }
 
-/// Waits until Trunk has assembled the page and accepts connections.
-fn wait_until_listening(server: &mut Child, socket: SocketAddr) -> Result<()> {
-    while TcpStream::connect(socket).is_err() {
+/// Waits until Trunk serves the page. After a failed build, it listens but has no page.
+fn wait_until_served(server: &mut Child, socket: SocketAddr) -> Result<()> {
+    while !status_line(socket).is_ok_and(|line| line.contains(" 200 ")) {
         if let Some(status) = server.try_wait()? {
             bail!("`trunk serve` failed ({status})");
         }
         std::thread::sleep(POLL_INTERVAL);
     }
     Ok(())
+}
+
+/// Requests the page, and returns the first line of the response.
+fn status_line(socket: SocketAddr) -> io::Result<String> {
+    let mut stream = TcpStream::connect(socket)?;
+    write!(stream, "HEAD / HTTP/1.0\r\nHost: {socket}\r\n\r\n")?;
+    let mut line = String::new();
+    BufReader::new(stream).read_line(&mut line)?;
+    Ok(line)
 }
 
 fn has_display() -> bool {

@@ -152,8 +152,9 @@ impl Group {
             Self::Native => format!("cargo test --profile dev {target} -- --exact \"{name}\""),
             _ => {
                 let all = if options.all { "--all " } else { "" };
+                let extended = if options.extended { "--extended " } else { "" };
                 let release = if options.release { "--release " } else { "" };
-                format!("cargo xtask test {all}{release}--only {} -- {name}", self.name())
+                format!("cargo xtask test {all}{extended}{release}--only {} -- {name}", self.name())
             }
         }
     }
@@ -220,7 +221,7 @@ impl TestSite {
 /// Runs the selected groups.
 pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
     let groups = options.groups();
-    if !options.all && options.only.is_empty() {
+    if options.is_default_run() {
         println!("Running the default tests. On two cores, the first run takes 7 to 10 minutes.");
     }
     let environment = TestEnvironment::prepare(options, &groups, steps)?;
@@ -464,6 +465,11 @@ impl Test {
         command
     }
 
+    /// Whether no option adds or selects tests.
+    fn is_default_run(&self) -> bool {
+        !self.includes_ignored() && self.only.is_empty() && self.rest.is_empty()
+    }
+
     /// Whether the ignored tests and the tests of every crate run.
     fn includes_ignored(&self) -> bool {
         self.all || self.release
@@ -533,11 +539,15 @@ fn print_summary(options: &Test, reports: Reports, steps: &mut Steps) -> Result<
         table += &format!("{name:14}{passed:>8}{failed:>8}{ignored:>9}\n");
     }
     println!("{table}");
-    if !options.includes_ignored() {
+    if options.is_default_run() {
         println!("{LEFT_FOR_ALL}\n");
     }
     println!("{total_passed} passed, {total_failed} failed");
     ensure!(errors.is_empty(), "{}", errors.join("\n       "));
+    ensure!(
+        total_passed > 0,
+        "no test ran: check the filter. Native tests outside crates/core need --all"
+    );
     Ok(())
 }
 

@@ -518,44 +518,56 @@ fn has_bindgen_program(dir: &Path, name: &str) -> bool {
         && WASM_BINDGEN.has_pinned_version(&dir.join(WASM_BINDGEN.program))
 }
 
-/// Downloads `wasm-bindgen`, or else compiles it, and returns the directory of the program `name`.
-fn install_bindgen_program(name: &str, progress: &StepDisplay) -> Result<PathBuf> {
-    let error = match WASM_BINDGEN.install(progress) {
-        Ok(dir) if has_bindgen_program(&dir, name) => return Ok(dir),
-        Ok(dir) => anyhow!("the installation in {} has no {name}", dir.display()),
-        Err(error) => error,
-    };
-    fall_back(error, WASM_BINDGEN.sources[0], Source::Cargo(""), progress)?;
-    let mut cargo = exec::cargo();
-    // Without `--package`, both programs get the same features and share their libraries.
-    cargo.args(["build", "--bin", WASM_BINDGEN.program, "--bin", name]);
-    exec::run_logged(&mut cargo, &steps::log_path(&format!("Compile {name}"))?, progress)?;
-    Ok(exec::target_dir().join("debug"))
+/// Returns the directory of `name`, a program of `wasm-bindgen`, and downloads it if necessary.
+/// Returns `None` if it has to be compiled.
+pub(crate) fn find_bindgen_program(name: &str, steps: &mut Steps) -> Result<Option<PathBuf>> {
+    let mut candidates = WASM_BINDGEN.find_installed()?.into_iter().chain([compiled_dir()]);
+    if let Some(dir) = candidates.find(|dir| has_bindgen_program(dir, name)) {
+        return Ok(Some(dir));
+    }
+    steps.run(&format!("Look for a prebuilt {name} {}", WASM_BINDGEN.version), |progress| {
+        let error = match WASM_BINDGEN.install(progress) {
+            Ok(dir) if has_bindgen_program(&dir, name) => return Ok(Some(dir)),
+            Ok(dir) => anyhow!("the installation in {} has no {name}", dir.display()),
+            Err(error) => error,
+        };
+        fall_back(error, WASM_BINDGEN.sources[0], Source::Cargo(""), progress)?;
+        Ok(None)
+    })
+}
+
+fn compiled_dir() -> PathBuf {
+    exec::target_dir().join("debug")
 }
 
 impl InstalledTools {
     /// Adds `wasm-bindgen` to the installed tools. If no prebuilt binary is available, compiles
     /// `crates/dev/bindgen` instead.
     pub(crate) fn with_wasm_bindgen(self, steps: &mut Steps) -> Result<Self> {
-        self.with_bindgen_program("wasm-bindgen", steps)
+        let found = find_bindgen_program(WASM_BINDGEN.program, steps)?;
+        self.with_bindgen_program(WASM_BINDGEN.program, found, steps)
     }
 
     /// Likewise adds `wasm-bindgen-test-runner`.
     pub(crate) fn with_test_runner(self, steps: &mut Steps) -> Result<Self> {
-        self.with_bindgen_program(TEST_RUNNER, steps)
+        let found = find_bindgen_program(TEST_RUNNER, steps)?;
+        self.with_bindgen_program(TEST_RUNNER, found, steps)
     }
 
-    fn with_bindgen_program(mut self, name: &str, steps: &mut Steps) -> Result<Self> {
-        let compiled = exec::target_dir().join("debug");
-        let mut candidates = WASM_BINDGEN.find_installed()?.into_iter().chain([compiled]);
-        let dir = match candidates.find(|dir| has_bindgen_program(dir, name)) {
-            Some(dir) => dir,
-            None => {
-                let title = format!("Install {name} {}", WASM_BINDGEN.version);
-                steps.run(&title, |progress| install_bindgen_program(name, progress))?
-            }
-        };
-        self.dirs.push(dir);
+    /// Adds the directory that [`find_bindgen_program`] has `found`, or else compiles `name`.
+    pub(crate) fn with_bindgen_program(
+        mut self,
+        name: &str,
+        found: Option<PathBuf>,
+        steps: &mut Steps,
+    ) -> Result<Self> {
+        if found.is_none() {
+            let mut cargo = exec::cargo();
+            // Without `--package`, both programs get the same features and share their libraries.
+            cargo.args(["build", "--bin", WASM_BINDGEN.program, "--bin", name]);
+            steps.run_command(&format!("Compile {name}"), &mut cargo)?;
+        }
+        self.dirs.push(found.unwrap_or_else(compiled_dir));
         Ok(self)
     }
 

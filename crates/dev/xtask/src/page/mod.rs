@@ -14,7 +14,7 @@ use anyhow::{Context, Result};
 
 use crate::files::Files;
 use crate::steps::Steps;
-use crate::tools::{self, BINARYEN, InstalledTools, TRUNK, WASM_TARGET};
+use crate::tools::{self, BINARYEN, InstalledTools, TRUNK, Tool, WASM_BINDGEN, WASM_TARGET};
 use crate::{exec, lab};
 
 const INDEX_HTML: &str = "index.html";
@@ -33,6 +33,16 @@ pub(crate) enum Profile {
     Release,
 }
 
+impl Profile {
+    /// The tools that a build needs, besides `wasm-bindgen`.
+    fn tools(self) -> &'static [Tool] {
+        match self {
+            Self::Quick => &[TRUNK],
+            Self::Release => &[TRUNK, BINARYEN],
+        }
+    }
+}
+
 /// An installation of Trunk and its helper tools, which Trunk would otherwise download from GitHub.
 pub(crate) struct Trunk {
     tools: InstalledTools,
@@ -40,23 +50,22 @@ pub(crate) struct Trunk {
 }
 
 impl Trunk {
-    /// Installs the missing tools, and compiles the page's programs at the same time.
+    /// Installs the missing tools, and compiles the page's programs.
     pub(crate) fn prepare(profile: Profile, steps: &mut Steps) -> Result<Self> {
-        tools::add_wasm_target(steps)?;
-        let (compiled, trunk) = steps.run_concurrently(
+        // The downloads come first, so that a bad one stops the run at once.
+        let tools = tools::prepare(profile.tools(), steps)?;
+        let bindgen = tools::find_bindgen_program(WASM_BINDGEN.program, steps)?;
+        let (compiled, tools) = steps.run_concurrently(
             |steps| compile_programs("the page", "programs", profile, steps),
-            |steps| Self::install(profile, steps),
+            |steps| tools.with_bindgen_program(WASM_BINDGEN.program, bindgen, steps),
         )?;
-        compiled.and(trunk)
+        Ok(Self { tools: compiled.and(tools)?, profile })
     }
 
     /// Installs the missing tools.
     pub(crate) fn install(profile: Profile, steps: &mut Steps) -> Result<Self> {
-        let needed = match profile {
-            Profile::Quick => &[TRUNK][..],
-            Profile::Release => &[TRUNK, BINARYEN],
-        };
-        Ok(Self { tools: tools::prepare(needed, steps)?.with_wasm_bindgen(steps)?, profile })
+        let tools = tools::prepare(profile.tools(), steps)?.with_wasm_bindgen(steps)?;
+        Ok(Self { tools, profile })
     }
 
     /// Creates a `trunk build` or `trunk serve` command.
