@@ -4,21 +4,26 @@
 use std::{collections::VecDeque, fs, path::Path, sync::LazyLock};
 
 use app_logic::{
-    Effect, Event, Model, Msg, Preferences, features::lessons::course::COURSE_FILES,
-    run::setup::Setup,
+    Effect, Event, Model, Msg, Preferences,
+    features::lessons::course::COURSE_FILES,
+    run::{setup::Setup, url::is_custom_file},
 };
 use cluster::{Server, sim::Simulation};
 use fake_conductor::FakeConductor;
 use protocol::{
-    FromConductor, ToConductor,
+    FetchError, FromConductor, ToConductor,
     lesson::{FromLesson, ToLesson},
 };
 use symptoms::Library;
 use teach_worker::LessonWorker;
 use types::codec;
 
+use super::opening::describe_effect;
+
 /// The real time between two frames, and between two steps of playback, in milliseconds.
 const STEP_MS: u64 = 100;
+
+const WWW: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../www");
 
 static SYMPTOMS: LazyLock<Library> = LazyLock::new(|| Library::read().expect("valid symptoms"));
 
@@ -28,6 +33,12 @@ pub(super) struct Browser {
     pub(super) destination: Option<String>,
     /// The messages to the page around an embed.
     pub(super) host_messages: Vec<String>,
+    /// The URL to which the page has last changed its own.
+    pub(super) url: Option<String>,
+    /// Descriptions of the effects that open, prepare or start a cluster.
+    pub(super) trace: Vec<String>,
+    /// What the page gets instead of its cluster, the next time that it opens one.
+    pub(super) open_failure: Option<Event>,
     conductor: FakeConductor,
     parked: Option<FakeConductor>,
     lesson: LessonWorker,
@@ -67,6 +78,9 @@ impl Browser {
             page,
             destination: None,
             host_messages: Vec::new(),
+            url: None,
+            trace: Vec::new(),
+            open_failure: None,
             conductor,
             parked: None,
             lesson: LessonWorker::default(),
@@ -143,7 +157,13 @@ impl Browser {
 
     /// Ignores the effects on the browser itself.
     fn perform(&mut self, effect: Effect) {
+        self.trace.extend(describe_effect(&effect, &self.page));
         match effect {
+            Effect::Send(message)
+                if matches!(*message, ToConductor::Open { .. }) && self.open_failure.is_some() =>
+            {
+                self.inputs.extend(self.open_failure.take().map(Input::Event));
+            }
             Effect::Send(message) => self.conductor.handle(*message),
             Effect::StartWorker => {
                 self.conductor = FakeConductor::default();
@@ -154,6 +174,7 @@ impl Browser {
             Effect::UnparkWorker => self.conductor = self.parked.take().expect("one is parked"),
             Effect::AdvancePlayback => self.is_playback_due = true,
             Effect::Navigate(url) => self.destination = Some(url),
+            Effect::PushUrl(url) | Effect::ReplaceUrl(url) => self.url = Some(url),
             Effect::PostToHost(message) => self.host_messages.push(message),
             Effect::Finder(question) => {
                 self.inputs.push_back(Input::Event(Event::Finder(Ok(SYMPTOMS.answer(&question)))));
@@ -168,6 +189,12 @@ impl Browser {
                 }
                 self.inputs.push_back(Input::ToLesson(*message));
             }
+            fetch => self.download(fetch),
+        }
+    }
+
+    fn download(&mut self, effect: Effect) {
+        match effect {
             Effect::FetchLessons => {
                 let index = fetch("scenarios/index.toml");
                 self.inputs.push_back(Input::ToLesson(ToLesson::List(index)));
@@ -181,13 +208,24 @@ impl Browser {
             }
             Effect::FetchLesson(id, step) => {
                 self.connect_lesson();
-                let file = format!("scenarios/lessons/{id}.toml");
+                let file =
+                    if is_custom_file(&id) { id } else { format!("scenarios/lessons/{id}.toml") };
                 let text = fetch(&file);
                 self.inputs.push_back(Input::ToLesson(ToLesson::Open { file, text, step }));
             }
             Effect::FetchFile(url) => {
-                let read = ToLesson::Read { text: Some(fetch(&url)), address: Some(url) };
+                let text = fs::read_to_string(Path::new(WWW).join(&url)).ok();
+                let read = ToLesson::Read { text, address: Some(url) };
                 self.inputs.push_back(Input::ToLesson(read));
+            }
+            Effect::FetchScenario(id) => {
+                let text = fetch(&format!("scenarios/figures/{id}.toml"));
+                self.inputs.push_back(Input::Event(Event::Scenario(text)));
+            }
+            Effect::FetchRecording(url) => {
+                let result =
+                    fs::read(Path::new(WWW).join(url)).map_err(|_| FetchError::NotARecording);
+                self.inputs.push_back(Input::Event(Event::Recording(result)));
             }
             _ => {}
         }
@@ -205,6 +243,5 @@ impl Browser {
 
 /// A missing file is empty, as in the page.
 fn fetch(url: &str) -> String {
-    let www = Path::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../../www"));
-    fs::read_to_string(www.join(url)).unwrap_or_default()
+    fs::read_to_string(Path::new(WWW).join(url)).unwrap_or_default()
 }

@@ -7,6 +7,7 @@ mod display;
 mod figures;
 mod lessons;
 mod narration;
+mod opening;
 mod positions;
 mod screen;
 mod soak;
