@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Result, ensure};
-use protocol::{Goal, OtherRun, ReplayJob};
+use protocol::{Goal, OtherRun, ReplayJob, ReplayResult};
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tests::harness::{Fixture, Hosting, Options, Page, Server, TIMEOUT, by, run_parallel, until};
@@ -284,9 +284,9 @@ async fn embed_with_share_link_resumes_run() -> Result<()> {
         let live = page.frame().await?;
         page.run_replay_job(ReplayJob::Open(OtherRun::BuiltIn(scenario.to_owned()))).await??;
         let (to, region) = (Goal::Time(live.now), live.region.id);
-        let replayed = page.run_replay_job(ReplayJob::Go { to, region }).await??.frame;
+        let replayed = page.run_replay_job(ReplayJob::Go { to, region }).await??;
         ensure!(live.now.get() == 500_000, "the link opens at {}", live.now);
-        ensure!(replayed.is_some_and(|replayed| replayed.run_hash == live.run_hash));
+        ensure!(matches!(replayed, ReplayResult::Frame(frame) if frame.run_hash == live.run_hash));
         Ok(())
     })
     .await

@@ -7,7 +7,7 @@ use frames::{
     action::Action,
     steps::{RowChange, StepKind, Steps, Subject},
 };
-use protocol::{ReplayJob, Run};
+use protocol::{ReplayJob, ReplayResult, Run};
 use raftstore::rows::{self, Content};
 use types::{
     disk::RowKey,
@@ -56,7 +56,9 @@ async fn check_rows(cluster: &LiveCluster, databases: &mut Databases, action: Ac
     let actual = read_when_quiet(cluster).await;
     let job =
         ReplayJob::Steps { subject: Subject::LatestAction, region: FIRST_REGION, is_live: true };
-    let steps = *cluster.replay(job).await.steps.expect("the job returns steps");
+    let ReplayResult::Steps(steps) = cluster.replay(job).await else {
+        panic!("the job returns no steps");
+    };
     for step in &steps.steps {
         let (Some(store), StepKind::Write(batch)) = (step.store, &step.kind) else { continue };
         for change in &batch.rows {
@@ -70,7 +72,7 @@ async fn check_rows(cluster: &LiveCluster, databases: &mut Databases, action: Ac
         }
     }
     assert_eq!(*databases, actual, "{action:?}");
-    steps
+    *steps
 }
 
 #[wasm_bindgen_test]

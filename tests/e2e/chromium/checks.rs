@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, bail, ensure};
 use frames::{Frame, ProcessStatus, action::Action, workload::Workload};
 use protocol::{Hook, ReplayError, ReplayJob, ReplayMoment, ReplayResult, Run};
 use serde_json::json;
@@ -173,9 +173,8 @@ async fn replay_worker_reproduces_live_hashes() -> Result<()> {
         for hashes in [&late, &early] {
             let moment = ReplayMoment { event: hashes.event, now: Some(hashes.now) };
             let replayed = page.run_replay_job(ReplayJob::Replay(moment)).await??;
-            let found = replayed.hashes.as_ref();
-            ensure!(found == Some(hashes), "{replayed:?}, live {hashes:?}");
-            let frame = replayed.frame.context("the replay returned no frame")?;
+            let ReplayResult::Replayed(frame, found) = replayed else { bail!("{replayed:?}") };
+            ensure!(found == *hashes, "{found:?}, live {hashes:?}");
             ensure!(frame.event == hashes.event && frame.run_hash == hashes.run);
         }
         let unknown =
@@ -246,8 +245,8 @@ async fn killing_replay_worker_does_not_affect_cluster() -> Result<()> {
             let hashes = page.wait_for_all_hashes().await?;
             let moment = ReplayMoment { event: hashes.event, now: Some(hashes.now) };
             let replayed = page.run_replay_job(ReplayJob::Replay(moment)).await??;
-            let found = replayed.hashes.as_ref();
-            ensure!(found == Some(&hashes), "{replayed:?}, live {hashes:?}");
+            let ReplayResult::Replayed(_, found) = replayed else { bail!("{replayed:?}") };
+            ensure!(found == hashes, "{found:?}, live {hashes:?}");
             let checks = page.frame().await?.checks;
             ensure!(checks.broken.is_none());
             page.play().await?;

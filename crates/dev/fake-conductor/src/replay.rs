@@ -29,11 +29,11 @@ impl Replay {
             self.recording = sim.recording().to_vec();
             update = JobRecording::Other(self.recording.clone());
         }
-        let mut result = worker::run_job(job, &update, &mut self.playback, |_| {})?;
+        let result = worker::run_job(job, &update, &mut self.playback, |_| {})?;
         // Only a browser can save a copy.
         if matches!(job, ReplayJob::Copy { .. }) {
             let name = ClusterName::try_from(format!("{COPY_PREFIX}-2")).expect("a valid name");
-            result.cluster = Some(Box::new(name));
+            return Ok(ReplayResult::Saved(name));
         }
         Ok(result)
     }

@@ -4,7 +4,8 @@ use std::rc::Rc;
 
 use frames::Frame;
 use protocol::{
-    DiskKind, FromConductor, Goal, OtherRun, ReplayJob, ReplayResult, RequestId, Run, ToConductor,
+    DiskKind, FromConductor, Goal, OtherRun, Overview, ReplayJob, ReplayResult, RequestId, Run,
+    ToConductor,
 };
 
 use crate::{
@@ -115,12 +116,17 @@ pub(crate) fn finish_seek(model: &mut Model, effects: Vec<Effect>) -> Vec<Effect
 
 /// The replay worker's answer to a seek.
 pub(crate) fn moment(now: u64) -> ReplayResult {
-    ReplayResult { frame: Some(Box::new(frame(now))), ..ReplayResult::default() }
+    ReplayResult::Frame(Box::new(frame(now)))
 }
 
 /// A run that lasts from 1,000 to 901,000 µs.
+pub(crate) fn overview() -> Overview {
+    Overview { frames: vec![frame(1_000), frame(901_000)], ..Overview::default() }
+}
+
+/// The replay worker's answer when it has opened the run of [`overview`].
 pub(crate) fn recorded_run() -> ReplayResult {
-    ReplayResult { frames: vec![frame(1_000), frame(901_000)], ..ReplayResult::default() }
+    ReplayResult::Overview(Box::new(overview()))
 }
 
 /// Opens `run`, for which the replay worker returns `result`.

@@ -324,38 +324,63 @@ pub struct ReplayMoment {
 }
 
 /// The result of a replay job.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum ReplayResult {
+    /// For [`ReplayJob::Follow`], which only moves the replay.
+    Moved,
+    /// For [`ReplayJob::Replay`]: the frame and the state hashes at that moment.
+    Replayed(Box<Frame>, Hashes),
+    /// For [`ReplayJob::Go`].
+    Frame(Box<Frame>),
+    /// For [`ReplayJob::Open`].
+    Overview(Box<Overview>),
+    /// For [`ReplayJob::Share`] and [`ReplayJob::Undo`]: the payload of a share link, which
+    /// [`ToConductor::Watch`] and [`ToConductor::Open`] accept.
+    Link(Vec<u8>),
+    /// For [`ReplayJob::Figure`].
+    Figure(FigureDraft),
+    /// For [`ReplayJob::OnRealDisks`] and [`ReplayJob::Copy`]: the name of the new cluster.
+    Saved(ClusterName),
+    /// For [`ReplayJob::Copy`], if the browser cannot save it: the copy's recording.
+    UnsavedCopy(Vec<u8>),
+    /// For [`ReplayJob::Judge`].
+    Judgment(challenge::Judgment),
+    /// For [`ReplayJob::Query`].
+    Answer(Box<Result<Answer, QueryError>>),
+    /// For [`ReplayJob::Steps`].
+    Steps(Box<Steps>),
+    /// For [`ReplayJob::CrashAt`]: what survives the crash.
+    Branch(Box<Branch>),
+}
+
+/// What the player needs to know about a whole run.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ReplayResult {
-    /// For [`ReplayJob::Replay`]: the state hashes at the replayed moment.
-    pub hashes: Option<Hashes>,
-    /// The resulting frame, or `None` if the job produces none. A run with stages returns the frame
-    /// at the stage where the player opens.
-    pub frame: Option<Box<Frame>>,
-    /// For a scenario or a bug demo: its title and at least one stage, each with its time.
-    pub stages: Box<figure::FigureStages>,
+pub struct Overview {
+    /// Frames that span the run, oldest first.
+    pub frames: Vec<Frame>,
+    /// The user's actions, oldest first.
+    pub actions: Vec<TimedAction>,
+    /// The frame at which the player opens, or `None` for the end of the run.
+    pub opening_frame: Option<Frame>,
+    /// For a figure, a scenario or a bug demo: its title and its stages, each with its time.
+    pub stages: figure::FigureStages,
     /// For [`OtherRun::Bug`] and [`OtherRun::Test`]: the first invariant violation.
-    pub violation: Option<Box<Violation>>,
+    pub violation: Option<Violation>,
     /// For [`OtherRun::Test`]: the outcome.
     pub test: Option<Box<CourseRun>>,
-    /// For [`ReplayJob::Judge`]: the outcome.
-    pub judgment: Option<Box<challenge::Judgment>>,
     /// For [`OtherRun::WithoutBug`]: the outcome.
     pub correct_run: Option<Box<lesson::CorrectRun>>,
-    /// For [`ReplayJob::OnRealDisks`] and [`ReplayJob::Copy`]: the name of the new cluster.
-    pub cluster: Option<Box<ClusterName>>,
-    /// For [`ReplayJob::Share`]: the link payload, which [`ToConductor::Watch`] accepts.
-    /// For an [`UNSAVED_COPY`]: its recording.
+}
+
+/// A run that has been divided into the stages of a figure.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FigureDraft {
+    /// The run, as the payload of a share link.
     pub link: Vec<u8>,
-    /// For [`ReplayJob::Open`]: the frames, oldest first.
+    /// The frame of each stage, oldest first.
     pub frames: Vec<Frame>,
-    /// For [`ReplayJob::Open`]: the user's actions, oldest first.
+    /// The user's actions, oldest first.
     pub actions: Vec<TimedAction>,
-    /// For [`ReplayJob::Query`]: the answer.
-    pub answer: Option<Box<Result<Answer, QueryError>>>,
-    /// For [`ReplayJob::Steps`]: the steps.
-    pub steps: Option<Box<Steps>>,
-    /// For [`ReplayJob::CrashAt`]: what survives the crash.
-    pub branch: Option<Box<Branch>>,
 }
 
 /// Why a replay job failed. The live run is not affected.

@@ -7,7 +7,7 @@ use std::cell::Cell;
 
 use cluster::{HistoryChecker, HistoryEvent, Server, replay::Playback};
 use js_sys::{ArrayBuffer, WebAssembly::Memory};
-use protocol::{COPY_PREFIX, ClusterName, ReplayError, ReplayJob, ReplayResult, UNSAVED_COPY};
+use protocol::{COPY_PREFIX, ClusterName, ReplayError, ReplayJob, ReplayResult};
 use types::{codec, time::VirtualTime};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
@@ -146,16 +146,10 @@ fn build_cluster_to_save(
 async fn save_cluster(new: Result<NewCluster, ReplayError>) -> Result<ReplayResult, ReplayError> {
     let new = new?;
     let recording = new.recording.clone();
-    let mut result = ReplayResult::default();
-    let cluster = match (save_new_cluster(new).await, recording) {
-        (Ok(cluster), _) => cluster,
+    match (save_new_cluster(new).await, recording) {
+        (Ok(cluster), _) => Ok(ReplayResult::Saved(cluster)),
         // A copy runs in memory, and is saved only so that it survives a reload.
-        (Err(_), Some(recording)) => {
-            result.link = recording;
-            ClusterName::try_from(UNSAVED_COPY.to_owned()).expect("a valid name")
-        }
-        (Err(error), None) => return Err(ReplayError::Unsaved { reason: error.to_string() }),
-    };
-    result.cluster = Some(Box::new(cluster));
-    Ok(result)
+        (Err(_), Some(recording)) => Ok(ReplayResult::UnsavedCopy(recording)),
+        (Err(error), None) => Err(ReplayError::Unsaved { reason: error.to_string() }),
+    }
 }

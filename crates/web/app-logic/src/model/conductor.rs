@@ -5,6 +5,7 @@ use std::rc::Rc;
 use frames::{Frame, action::Misuse};
 use protocol::{
     Answer, FromConductor, Notice, QueryError, ReplayError, ReplayResult, RequestId, Run,
+    UNSAVED_COPY,
 };
 use types::export;
 
@@ -25,7 +26,7 @@ use crate::{
         stage::{InspectedMessage, StageMsg, selected_message},
         steps::StepsMsg,
     },
-    run::{Phase, notices::PageNotice, queries::Purpose},
+    run::{Phase, notices::PageNotice, queries::Purpose, setup::known_name},
 };
 
 impl Model {
@@ -56,7 +57,11 @@ impl Model {
             }
             FromConductor::Frame(frame) => self.on_frame(*frame),
             FromConductor::Acted { id, result } => self.on_action_result(id, result.map(drop)),
-            FromConductor::Answer { id, result } => self.on_query_result(id, result),
+            FromConductor::Answer { id, result } => {
+                if let Some(purpose) = session.queries.pending.remove(&id) {
+                    self.on_query_result(purpose, result);
+                }
+            }
             FromConductor::Replay { id, result } => self.on_job_result(id, result),
             FromConductor::ReplayAt(now) => {
                 session.queries.job_at = session.pending_job().map(|_| now);
@@ -147,77 +152,90 @@ impl Model {
         }
     }
 
-    fn on_query_result(&mut self, id: RequestId, result: Result<Answer, QueryError>) {
-        let session = &mut self.page.session;
-        match (session.queries.pending.remove(&id), result) {
-            (Some(Purpose::Inspect), result) => {
-                self.request(InspectorMsg::Answered(Box::new(result)));
-            }
-            (Some(Purpose::RowsBefore), Ok(Answer::Rows(rows))) => {
+    fn on_query_result(&mut self, purpose: Purpose, result: Result<Answer, QueryError>) {
+        match (purpose, result) {
+            (Purpose::Inspect, result) => self.request(InspectorMsg::Answered(Box::new(result))),
+            (Purpose::RowsBefore, Ok(Answer::Rows(rows))) => {
                 self.request(InspectorMsg::RowsBefore(rows));
             }
-            (Some(Purpose::Recording), Ok(Answer::Recording(bytes))) => self.save("raftrec", bytes),
-            (Some(Purpose::Disks), Ok(Answer::Disks(disks))) => {
+            (Purpose::Recording, Ok(Answer::Recording(bytes))) => self.save("raftrec", bytes),
+            (Purpose::Disks, Ok(Answer::Disks(disks))) => {
                 self.save("raftdisks", export::encode(&disks));
             }
-            (Some(Purpose::Recording | Purpose::Disks), Err(error)) => {
-                session.notify(PageNotice::NoFile(error));
+            (Purpose::Recording | Purpose::Disks, Err(error)) => {
+                self.page.session.notify(PageNotice::NoFile(error));
             }
             _ => {}
         }
     }
 
-    pub(super) fn on_job_result(
-        &mut self,
-        id: RequestId,
-        result: Result<ReplayResult, ReplayError>,
-    ) {
+    fn on_job_result(&mut self, id: RequestId, result: Result<ReplayResult, ReplayError>) {
         let session = &mut self.page.session;
         session.queries.job_at = None;
-        if let Ok(ReplayResult { answer: Some(answer), .. }) = result {
-            return self.on_query_result(id, *answer);
-        }
         let Some(purpose) = session.queries.pending.remove(&id) else {
             return;
         };
-        match (purpose, result) {
-            (Purpose::Moment, result) => {
-                session.on_seek_result(id, result);
-                self.finish_loading_figure();
+        match result {
+            // Only the conductor and tests ask for these.
+            Ok(ReplayResult::Moved | ReplayResult::Replayed(..)) => {}
+            Ok(ReplayResult::Frame(frame)) => session.on_seek_result(id, Ok(frame)),
+            Ok(ReplayResult::Overview(overview)) => session.on_run_opened(Ok(overview)),
+            Ok(ReplayResult::Link(link)) => self.on_link(purpose, link),
+            Ok(ReplayResult::Figure(draft)) => self.request(ShareMsg::Drafted(draft)),
+            Ok(ReplayResult::Saved(cluster)) => self.open_copy(&cluster, purpose),
+            Ok(ReplayResult::UnsavedCopy(recording)) => {
+                self.open_copy(&known_name(UNSAVED_COPY), purpose);
+                self.page.session.startup.unsaved_copy = Some(recording);
             }
-            (Purpose::OpenRun, result) => {
-                session.on_run_opened(result);
-                self.finish_loading_figure();
+            Ok(ReplayResult::Judgment(judgment)) => self.request(ChallengeMsg::Judged(judgment)),
+            Ok(ReplayResult::Answer(answer)) => self.on_query_result(purpose, *answer),
+            Ok(ReplayResult::Steps(steps)) => self.request(StepsMsg::Listed(steps)),
+            Ok(ReplayResult::Branch(branch)) => self.request(StepsMsg::Branched(branch)),
+            Err(error) => self.on_job_failed(id, &purpose, error),
+        }
+        self.finish_loading_figure();
+    }
+
+    /// Passes the encoded run to whoever has asked for it.
+    fn on_link(&mut self, purpose: Purpose, link: Vec<u8>) {
+        match purpose {
+            Purpose::Share => self.request(ShareMsg::Encoded(Ok(link))),
+            Purpose::HostLink(request) => self.request(HostMsg::Encoded(request, Ok(link))),
+            Purpose::Copy(actions) => self.continue_embed(link, actions),
+            Purpose::Undo => self.on_move_undone(link),
+            Purpose::Autosave => self.on_challenge_saved(link),
+            Purpose::Moves => {
+                // They are about the run with the bug, and would seem to be about the replay.
+                self.page.session.notices.clear();
+                self.request(ChallengeMsg::Recorded(link));
             }
-            (Purpose::Share, result) => {
-                self.request(ShareMsg::Encoded(result.map(|result| result.link)));
-            }
-            (Purpose::HostLink(request), result) => {
-                self.request(HostMsg::Encoded(request, result.map(|result| result.link)));
-            }
-            (Purpose::Steps | Purpose::Crash, result) => {
-                self.request(StepsMsg::Answered(Box::new(result)));
-            }
-            (Purpose::Copy(_) | Purpose::Figure | Purpose::Moves | Purpose::Undo, Err(error)) => {
+            _ => self.page.session.notify(PageNotice::Unreadable("unexpected link".to_owned())),
+        }
+    }
+
+    fn on_job_failed(&mut self, id: RequestId, purpose: &Purpose, error: ReplayError) {
+        let session = &mut self.page.session;
+        match *purpose {
+            Purpose::Moment => session.on_seek_result(id, Err(error)),
+            Purpose::OpenRun => session.on_run_opened(Err(error)),
+            Purpose::Share => self.request(ShareMsg::Encoded(Err(error))),
+            Purpose::HostLink(request) => self.request(HostMsg::Encoded(request, Err(error))),
+            Purpose::Copy(_) | Purpose::Figure | Purpose::Moves | Purpose::Undo => {
                 session.notify(PageNotice::NoMoment(error));
             }
-            (Purpose::Copy(actions), Ok(result)) => self.open_copy(result, actions),
-            (Purpose::Figure, Ok(result)) => self.request(ShareMsg::Drafted(Box::new(result))),
-            (Purpose::Judge, Ok(ReplayResult { judgment: Some(judgment), .. })) => {
-                self.request(ChallengeMsg::Judged(*judgment));
+            Purpose::Steps | Purpose::Crash => {
+                session.notify(PageNotice::NoMoment(error));
+                self.request(StepsMsg::JobsCanceled);
             }
-            (Purpose::Judge, Err(error)) => {
+            Purpose::Judge => {
                 session.notify(PageNotice::NoMoment(error));
                 self.request(ChallengeMsg::JudgingFailed);
             }
-            (Purpose::Undo, Ok(result)) => self.on_move_undone(result.link),
-            (Purpose::Moves, Ok(result)) => {
-                // They are about the run with the bug, and would seem to be about the replay.
-                session.notices.clear();
-                self.request(ChallengeMsg::Recorded(result.link));
-            }
-            (Purpose::Autosave, Ok(result)) => self.on_challenge_saved(result.link),
-            _ => {}
+            // These are repeated, or the page shows no result for them.
+            Purpose::Act | Purpose::Autosave | Purpose::Inspect | Purpose::RowsBefore => {}
+            Purpose::Recording | Purpose::Disks => {}
+            // These are never jobs.
+            Purpose::Submit | Purpose::Setting(_) | Purpose::HostAct(_) | Purpose::Script => {}
         }
     }
 

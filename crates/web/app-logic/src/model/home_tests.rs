@@ -1,9 +1,7 @@
 //! Tests of leaving the user's cluster, and of returning to it.
 
 use frames::{Frame, action::Action};
-use protocol::{
-    ClusterName, FromConductor, Goal, OtherRun, ReplayResult, Run, ToConductor, UNSAVED_COPY,
-};
+use protocol::{ClusterName, FromConductor, Goal, OtherRun, ReplayResult, Run, ToConductor};
 use types::{
     id::{RegionId, StoreId},
     time::VirtualTime,
@@ -70,15 +68,14 @@ fn challenge(model: &mut Model) -> Vec<Effect> {
 
 /// Rewinds, and tries to crash S4 in a copy.
 fn copy(model: &mut Model) -> Vec<Effect> {
-    copy_named(model, "copy-1")
+    let name = ClusterName::try_from("copy-1".to_owned()).expect("a valid name");
+    copy_with_result(model, ReplayResult::Saved(name))
 }
 
-fn copy_named(model: &mut Model, name: &str) -> Vec<Effect> {
+fn copy_with_result(model: &mut Model, result: ReplayResult) -> Vec<Effect> {
     let rewind = dispatch(model, PlayerMsg::GoTo(Goal::Time(VirtualTime::new(400))));
     finish_seek(model, rewind.clone());
     let request = dispatch(model, PlayerMsg::Copy(vec![Action::Crash { store: S4 }]));
-    let name = ClusterName::try_from(name.to_owned()).expect("a valid name");
-    let result = ReplayResult { cluster: Some(Box::new(name)), ..ReplayResult::default() };
     let effects = answer(model, &request, result);
     [rewind, start_sandbox(model, effects)].concat()
 }
@@ -175,7 +172,7 @@ fn leaving_an_unsaved_copy_asks_first() {
     ];
     for exit in exits {
         let mut model = own_cluster(true);
-        copy_named(&mut model, UNSAVED_COPY);
+        copy_with_result(&mut model, ReplayResult::UnsavedCopy(Vec::new()));
         let rewind = dispatch(&mut model, PlayerMsg::GoTo(Goal::Time(VirtualTime::new(400))));
         finish_seek(&mut model, rewind);
         assert_eq!(dispatch(&mut model, exit.clone()), [], "{exit:?}");

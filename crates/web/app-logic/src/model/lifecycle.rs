@@ -2,8 +2,7 @@
 
 use frames::action::Action;
 use protocol::{
-    ClusterName, DiskKind, OtherRun, Query, ReplayResult, ToConductor, UNSAVED_COPY,
-    shared_figure::LinkPayload,
+    ClusterName, DiskKind, OtherRun, Query, ToConductor, UNSAVED_COPY, shared_figure::LinkPayload,
 };
 use types::settings::Settings;
 
@@ -113,26 +112,35 @@ impl Model {
     }
 
     /// Opens the cluster that the replay worker has made from the displayed moment.
-    pub(super) fn open_copy(&mut self, result: ReplayResult, actions: Vec<Action>) {
+    pub(super) fn open_copy(&mut self, cluster: &ClusterName, purpose: Purpose) {
+        let session = &self.session;
+        if let (Purpose::Copy(actions), Some(settings)) =
+            (purpose, session.settings_for_continuation())
+        {
+            self.navigate(
+                session.setup.without_challenge().with_real_disks().url(cluster, settings),
+            );
+            self.defer(actions);
+        }
+    }
+
+    /// Continues an embed in place, from the end of `recording`.
+    pub(super) fn continue_embed(&mut self, recording: Vec<u8>, actions: Vec<Action>) {
         let session = &mut self.page.session;
-        if let Some((cluster, settings)) = result.cluster.zip(session.settings_for_continuation()) {
-            let url = session.setup.without_challenge().with_real_disks().url(&cluster, settings);
-            self.navigate(url);
-            if cluster.as_str() == UNSAVED_COPY {
-                self.page.session.startup.unsaved_copy = Some(result.link);
-            }
-        } else if session.startup.figure.is_some() {
+        if session.startup.figure.is_some() {
             // The URL still describes the figure, to which *Reset* returns.
-            session.startup.unsaved_copy = Some(result.link);
+            session.startup.unsaved_copy = Some(recording);
             session.startup.is_ready = false;
-            session.restart_worker();
         } else {
-            // An embed continues in place.
-            session.setup.run = Some(OtherRun::Recording(result.link));
+            session.setup.run = Some(OtherRun::Recording(recording));
             session.setup.options.scenario = None;
             session.startup.script = None;
-            session.restart_worker();
         }
+        session.restart_worker();
+        self.defer(actions);
+    }
+
+    fn defer(&mut self, actions: Vec<Action>) {
         let deferred = |action| DeferredAction { action, purpose: Purpose::Act };
         self.page.session.startup.actions.extend(actions.into_iter().map(deferred));
     }

@@ -1,7 +1,7 @@
 //! Opens a recording, a scenario, a bug demo or a course test in the player.
 
 use frames::Frame;
-use protocol::{Goal, OtherRun, ReplayError, ReplayResult, ToConductor};
+use protocol::{Goal, OtherRun, Overview, ReplayError, ToConductor};
 
 use crate::run::{
     Displayed, Phase, Player, Recording, Session, SessionChange, Source, notices::PageNotice,
@@ -47,12 +47,12 @@ impl Session {
     }
 
     /// Displays the run that has loaded, or a notice if that failed.
-    pub(crate) fn on_run_opened(&mut self, result: Result<ReplayResult, ReplayError>) {
+    pub(crate) fn on_run_opened(&mut self, result: Result<Box<Overview>, ReplayError>) {
         let Some(source) = self.opening.take() else {
             return;
         };
         match result {
-            Ok(result) => self.show_recording(source, result),
+            Ok(overview) => self.show_recording(source, *overview),
             Err(error) => {
                 self.notify(PageNotice::NoRecording(error));
                 if !self.shows_recording() {
@@ -64,10 +64,10 @@ impl Session {
     }
 
     /// Opens the player at the recording's moment of interest.
-    fn show_recording(&mut self, source: Source, mut result: ReplayResult) {
-        let opening_frame = result.frame.take();
+    fn show_recording(&mut self, source: Source, mut overview: Overview) {
+        let opening_frame = overview.opening_frame.take();
         let selection = self.recording().map_or(self.selected, |shown| shown.cluster_selection);
-        let Some(mut recording) = Recording::new(source, result, selection) else {
+        let Some(mut recording) = Recording::new(source, overview, selection) else {
             self.send(ToConductor::EndWatch);
             return self.go_live();
         };
@@ -84,7 +84,7 @@ impl Session {
             Some(previous) => previous.resumes,
             None => self.pause_cluster(),
         };
-        let frame = opening_frame.map_or_else(|| Frame::clone(&newest), |frame| *frame);
+        let frame = opening_frame.unwrap_or_else(|| Frame::clone(&newest));
         let shown = frame.now;
         self.replace_player(Some(Player {
             recording: Some(Box::new(recording)),

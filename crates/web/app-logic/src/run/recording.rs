@@ -3,7 +3,7 @@
 use std::rc::Rc;
 
 use protocol::{
-    BUILT_IN_SCENARIOS, OtherRun, ReplayResult,
+    BUILT_IN_SCENARIOS, OtherRun, Overview,
     course::{CourseRun, CourseTest},
     lesson::{CorrectRun, Text},
 };
@@ -72,31 +72,31 @@ impl Source {
 }
 
 impl Recording {
-    /// Returns `None` if the result has no frames.
+    /// Returns `None` if the overview has no frames.
     pub(crate) fn new(
         mut source: Source,
-        mut result: ReplayResult,
+        mut overview: Overview,
         cluster_selection: Option<StoreId>,
     ) -> Option<Self> {
-        let begin = result.frames.first()?.now;
-        let mut history = History::of_frames(&result.frames, &result.actions);
-        let newest = result.frames.pop()?;
+        let begin = overview.frames.first()?.now;
+        let mut history = History::of_frames(&overview.frames, &overview.actions);
+        let newest = overview.frames.pop()?;
         // An author's script holds replicas back on purpose.
         if source != Source::Shared {
             history.stalls = Stalls::default();
         }
-        if source == Source::Shared && !result.stages.all.is_empty() {
+        if source == Source::Shared && !overview.stages.all.is_empty() {
             source = Source::Scenario(None);
         }
         let waypoints = match &mut source {
-            Source::Scenario(_) | Source::Bug { .. } => Waypoint::all_of_figure(&result.stages),
+            Source::Scenario(_) | Source::Bug { .. } => Waypoint::all_of_figure(&overview.stages),
             Source::CourseTest { test, outcome, .. } => {
-                *outcome = result.test;
+                *outcome = overview.test;
                 Waypoint::all_of_test(test, outcome.as_deref()?, newest.now)
             }
             Source::Crash(waypoints) => std::mem::take(waypoints),
             Source::WithoutBug(outcome) => {
-                *outcome = result.correct_run;
+                *outcome = overview.correct_run;
                 Waypoint::all_of_correct_run(outcome.as_deref()?, newest.now)
             }
             Source::Shared => Waypoint::all_of_history(&history, newest.now),
@@ -108,13 +108,13 @@ impl Recording {
             Source::CourseTest { outcome: Some(run), .. } if run.failure.is_some() => last_waypoint,
             // This is where the rule acts.
             Source::WithoutBug(_) => last_waypoint.saturating_sub(1),
-            _ => result.stages.first.min(last_waypoint),
+            _ => overview.stages.first.min(last_waypoint),
         };
-        let violation = result.violation.map(Rc::from);
+        let violation = overview.violation.map(Rc::from);
         let run = RunState { newest: Some(Rc::new(newest)), history, violation };
         Some(Self {
             source,
-            title: result.stages.title,
+            title: overview.stages.title,
             begin,
             waypoints,
             first_waypoint,

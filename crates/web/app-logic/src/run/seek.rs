@@ -3,9 +3,7 @@
 use std::rc::Rc;
 
 use frames::{Frame, Pace};
-use protocol::{
-    Goal, ReplayError, ReplayJob, ReplayMoment, ReplayResult, RequestId, Run, ToConductor,
-};
+use protocol::{Goal, ReplayError, ReplayJob, ReplayMoment, RequestId, Run, ToConductor};
 use types::{id::RegionId, time::VirtualTime};
 
 use crate::run::{
@@ -85,7 +83,7 @@ impl Session {
     pub(crate) fn on_seek_result(
         &mut self,
         id: RequestId,
-        result: Result<ReplayResult, ReplayError>,
+        result: Result<Box<Frame>, ReplayError>,
     ) {
         let Some(player) = self.player_mut().filter(|player| player.pending_seek == Some(id))
         else {
@@ -94,8 +92,7 @@ impl Session {
         player.pending_seek = None;
         let next = player.next_seek.take();
         match result {
-            Ok(ReplayResult { frame: Some(frame), .. }) => self.show_frame(*frame),
-            Ok(_) => {}
+            Ok(frame) => self.show_frame(*frame),
             Err(ReplayError::NotFound { .. }) if next.is_some() => {}
             Err(error) => return self.on_seek_failed(error),
         }

@@ -143,7 +143,7 @@ const BUG_EXAMPLE: &str = "commit_quorum_too_small, …";
 impl Setup {
     /// The setup of a URL without parameters.
     fn without_parameters() -> Self {
-        let named = parse_cluster_name(DEFAULT_CLUSTER).unwrap_or_else(|error| panic!("{error}"));
+        let named = known_name(DEFAULT_CLUSTER);
         Self {
             cluster: named.clone(),
             named,
@@ -256,8 +256,7 @@ impl Setup {
     /// The name prefix for new clusters that are copied from a past state on this page.
     #[must_use]
     pub fn cluster_name_prefix(&self) -> ClusterName {
-        let stem = if self.embed { EMBED_PREFIX } else { "cluster" };
-        parse_cluster_name(stem).unwrap_or_else(|error| panic!("{error}"))
+        known_name(if self.embed { EMBED_PREFIX } else { "cluster" })
     }
 
     /// Makes a full page play the URL's scenario as a recording, so that its own cluster is
@@ -529,7 +528,7 @@ fn hashed_name(stem: &str, text: &str) -> ClusterName {
     let hash = text
         .bytes()
         .fold(0x811c_9dc5_u32, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193));
-    parse_cluster_name(&format!("{stem}-{hash:08x}")).unwrap_or_else(|error| panic!("{error}"))
+    known_name(&format!("{stem}-{hash:08x}"))
 }
 
 /// The parameter that `name` probably misspells.
@@ -555,7 +554,12 @@ pub(crate) const REPLICAS: &str = "replicas";
 /// A placeholder cluster name that asks the conductor to generate the real name.
 #[must_use]
 pub fn placeholder_cluster_name() -> ClusterName {
-    parse_cluster_name(NEW_CLUSTER).unwrap_or_else(|error| panic!("{error}"))
+    known_name(NEW_CLUSTER)
+}
+
+/// A cluster name that the page itself has chosen, and that is therefore valid.
+pub(crate) fn known_name(text: &str) -> ClusterName {
+    parse_cluster_name(text).unwrap_or_else(|error| panic!("{error}"))
 }
 
 pub(crate) fn parse_cluster_name(text: &str) -> Result<ClusterName, InvalidClusterName> {

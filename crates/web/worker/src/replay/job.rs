@@ -12,11 +12,11 @@ use cluster::{
 use frames::Frame;
 use mutants::RULE_REGISTRIES;
 use protocol::{
-    Answer, Hashes, OtherRun, Query, QueryError, ReplayError, ReplayJob, ReplayMoment,
-    ReplayResult, StoreHash, course::CourseRun, lesson::CorrectRun, shared_figure::LinkPayload,
+    Answer, Hashes, OtherRun, Overview, Query, QueryError, ReplayError, ReplayJob, ReplayMoment,
+    ReplayResult, StoreHash, shared_figure::LinkPayload,
 };
 use scenario::{Scenario, StagedRun, bug, course};
-use types::{time::VirtualTime, verdict::Violation};
+use types::time::VirtualTime;
 
 use crate::wire::JobRecording;
 
@@ -29,22 +29,17 @@ type OnProgress = fn(VirtualTime);
 /// Results from running a scenario, a bug demo or a course test.
 #[derive(Default)]
 struct Findings {
-    /// The first invariant violation.
-    violation: Option<Box<Violation>>,
-    /// The result of a course test.
-    test: Option<Box<CourseRun>>,
-    /// The result of a challenge's moves without its bug.
-    correct_run: Option<Box<CorrectRun>>,
+    /// The overview of the run, still without its frames and actions.
+    overview: Overview,
     /// The position at which the player opens.
     moment: Option<Goal>,
-    stages: protocol::figure::FigureStages,
 }
 
 impl Findings {
     /// Keeps the stages of `run`, and returns its recording.
     fn take_stages(&mut self, run: StagedRun) -> Recording {
         self.moment = Some(run.start);
-        self.stages = run.stages;
+        self.overview.stages = run.stages;
         run.recording
     }
 }
@@ -82,27 +77,27 @@ fn record_run(
         OtherRun::Recording(bytes) => {
             let payload = LinkPayload::decode(bytes);
             if let Some(figure) = payload.figure {
-                found.stages = figure.to_stages();
-                found.moment = found.stages.times.first().copied().map(Goal::Time);
+                found.overview.stages = figure.to_stages();
+                found.moment = found.overview.stages.times.first().copied().map(Goal::Time);
             }
             return Recording::decode_any(&payload.recording).map_err(unreadable);
         }
         OtherRun::Bug { bug, has_bug } => {
             let result = bug::run_demo(bug, *has_bug, RULE_REGISTRIES).map_err(prepare_error)?;
-            found.violation = result.violation.map(Box::new);
+            found.overview.violation = result.violation;
             return Ok(found.take_stages(result.run));
         }
         OtherRun::Test { test, has_bug } => {
             let result =
                 course::run_test(test, *has_bug, RULE_REGISTRIES).map_err(prepare_error)?;
-            found.violation = result.violation.map(Box::new);
-            found.test = Some(Box::new(result.run));
+            found.overview.violation = result.violation;
+            found.overview.test = Some(Box::new(result.run));
             return Ok(result.recording);
         }
         OtherRun::WithoutBug { recording, task } => {
             let replay = challenge::replay_without_bug(recording, task)?;
             found.moment = replay.outcome.rule_moment.map(|moment| Goal::Time(moment.at));
-            found.correct_run = Some(Box::new(replay.outcome));
+            found.overview.correct_run = Some(Box::new(replay.outcome));
             return Ok(replay.recording);
         }
     };
@@ -143,44 +138,47 @@ pub fn run_job(
         ReplayJob::Follow => |_| {},
         _ => on_progress,
     });
-    let mut result = ReplayResult::default();
-    match *job {
+    Ok(match *job {
         ReplayJob::Replay(moment) => {
             seek(playback, moment_to_seek_goal(moment))?;
             let end = playback.hashes().ok_or_else(no_position_error)?;
-            result.hashes = Some(to_hashes(&end));
-            result.frame = playback.frame(None).map(Box::new);
+            let frame = playback.frame(None).ok_or_else(no_position_error)?;
+            ReplayResult::Replayed(frame.into(), to_hashes(&end))
         }
         ReplayJob::Go { to, region } => {
             seek(playback, to_seek_goal(to))?;
-            result.frame = playback.frame(Some(region)).map(Box::new);
+            ReplayResult::Frame(playback.frame(Some(region)).ok_or_else(no_position_error)?.into())
         }
         ReplayJob::Steps { ref subject, region, is_live } => {
             seek_to_end_if_live(playback, is_live)?;
-            result.steps = Some(playback.steps(subject, region).map_err(to_replay_error)?.into());
+            ReplayResult::Steps(playback.steps(subject, region).map_err(to_replay_error)?.into())
         }
         ReplayJob::CrashAt { point, ref subject, region } => {
             let branch = playback.crash_at(point, subject, region).map_err(to_replay_error)?;
-            result.branch = Some(branch.into());
+            ReplayResult::Branch(branch.into())
         }
         ReplayJob::Share { is_live } => {
             seek_to_end_if_live(playback, is_live)?;
             let excerpt = playback.recording_up_to_position().ok_or_else(no_position_error)?;
-            result.link = excerpt.encode_link();
+            ReplayResult::Link(excerpt.encode_link())
         }
-        ReplayJob::Figure { is_live } => return figure::draft(playback, is_live),
-        ReplayJob::Judge(ref task) => return challenge::judge(playback, task),
-        ReplayJob::Undo => result.link = challenge::undo(playback)?.encode_link(),
+        ReplayJob::Figure { is_live } => ReplayResult::Figure(figure::draft(playback, is_live)?),
+        ReplayJob::Judge(ref task) => ReplayResult::Judgment(challenge::judge(playback, task)?),
+        ReplayJob::Undo => ReplayResult::Link(challenge::undo(playback)?.encode_link()),
         // The caller saves the new cluster.
-        ReplayJob::OnRealDisks { is_live, .. } => seek_to_end_if_live(playback, is_live)?,
-        ReplayJob::Copy { .. } => {}
-        ReplayJob::Follow => catch_up_with_recording(playback)?,
-        ReplayJob::Open(_) => {
-            return build_overview(playback, found, on_progress);
+        ReplayJob::OnRealDisks { is_live, .. } => {
+            seek_to_end_if_live(playback, is_live)?;
+            ReplayResult::Moved
         }
-        ReplayJob::Query(query) => result.answer = Some(Box::new(answer_query(playback, query))),
-    }
-    Ok(result)
+        ReplayJob::Copy { .. } => ReplayResult::Moved,
+        ReplayJob::Follow => {
+            seek(playback, Goal::End)?;
+            playback.discard_compared_hashes();
+            ReplayResult::Moved
+        }
+        ReplayJob::Open(_) => ReplayResult::Overview(build_overview(playback, found, on_progress)?),
+        ReplayJob::Query(query) => ReplayResult::Answer(Box::new(answer_query(playback, query))),
+    })
 }
 
 /// Returns the frames and user actions of the whole run. Also seeks to the position at which the
@@ -189,23 +187,15 @@ fn build_overview(
     playback: &mut Playback<Server>,
     found: Findings,
     on_progress: OnProgress,
-) -> Result<ReplayResult, ReplayError> {
-    let frames = sample_frames(playback, on_progress)?;
-    let mut frame = None;
-    if let Some(moment) = found.moment {
+) -> Result<Box<Overview>, ReplayError> {
+    let Findings { mut overview, moment } = found;
+    overview.frames = sample_frames(playback, on_progress)?;
+    if let Some(moment) = moment {
         seek(playback, moment)?;
-        frame = playback.frame(None).map(Box::new);
+        overview.opening_frame = playback.frame(None);
     }
-    Ok(ReplayResult {
-        frame,
-        stages: Box::new(found.stages),
-        violation: found.violation,
-        test: found.test,
-        correct_run: found.correct_run,
-        frames,
-        actions: playback.actions(),
-        ..ReplayResult::default()
-    })
+    overview.actions = playback.actions();
+    Ok(Box::new(overview))
 }
 
 const fn to_seek_goal(to: protocol::Goal) -> Goal {
@@ -229,12 +219,6 @@ fn seek_to_end_if_live(playback: &mut Playback<Server>, is_live: bool) -> Result
     if is_live {
         seek(playback, Goal::End)?;
     }
-    Ok(())
-}
-
-fn catch_up_with_recording(playback: &mut Playback<Server>) -> Result<(), ReplayError> {
-    seek(playback, Goal::End)?;
-    playback.discard_compared_hashes();
     Ok(())
 }
 

@@ -1,7 +1,7 @@
 use std::rc::Rc;
 
 use protocol::{
-    FromConductor, ReplayResult, Run, ToConductor,
+    FromConductor, Overview, ReplayResult, Run, ToConductor,
     lesson::{Challenge, CorrectRun, FromLesson, GoalResult, Text},
     scenario::ScenarioFile,
 };
@@ -59,7 +59,7 @@ fn judge(model: &mut Model, effects: &[Effect], verdict: ChallengeVerdict) -> Ve
     };
     let judgment =
         Judgment { at: VirtualTime::ZERO, verdict: Some(verdict), met_conditions: vec![0, 1] };
-    let result = Ok(ReplayResult { judgment: Some(judgment.into()), ..ReplayResult::default() });
+    let result = Ok(ReplayResult::Judgment(judgment));
     model.update(Event::Conductor(Box::new(FromConductor::Replay { id, result })), 0.0)
 }
 
@@ -124,7 +124,7 @@ fn replay_shows_own_moves_without_bug() {
         let message = FromConductor::Replay { id, result: Ok(result) };
         sent(&model.update(Event::Conductor(Box::new(message)), 0.0))
     };
-    let opened = respond(id, ReplayResult { link: vec![7], ..ReplayResult::default() });
+    let opened = respond(id, ReplayResult::Link(vec![7]));
     let [ToConductor::Watch { id, run }] = &opened[..] else {
         panic!("no run was opened: {opened:?}");
     };
@@ -140,7 +140,8 @@ fn replay_shows_own_moves_without_bug() {
     };
     let frames = vec![frame(0), frame(2_000)];
     let correct_run = Some(Box::new(outcome));
-    respond(*id, ReplayResult { frames, correct_run, ..ReplayResult::default() });
+    let overview = Overview { frames, correct_run, ..Overview::default() };
+    respond(*id, ReplayResult::Overview(Box::new(overview)));
     let expected = ChallengeState::Replaying { is_harmless: true, skipped_moves: 0 };
     assert_eq!(view(&model).state, expected);
     assert_eq!(marks(&model), [true, false]);

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use frames::{Frame, TimedAction};
 use i18n::message;
 use protocol::{
-    ReplayResult,
+    FigureDraft,
     figure::Panel,
     shared_figure::{SharedFigure, SharedStage},
 };
@@ -44,14 +44,14 @@ pub(super) struct Edits {
 }
 
 impl Draft {
-    pub(super) fn new(result: ReplayResult) -> Self {
+    pub(super) fn new(draft: FigureDraft) -> Self {
         let mut stages: Vec<DraftStage> = Vec::new();
-        for frame in &result.frames {
+        for frame in &draft.frames {
             let after = stages.last().map(|previous| previous.at);
-            stages.push(DraftStage::new(after, frame, &result.actions));
+            stages.push(DraftStage::new(after, frame, &draft.actions));
         }
-        let has_operations = result.frames.iter().any(|frame| !frame.operations.is_empty());
-        Self { recording: result.link, has_operations, stages }
+        let has_operations = draft.frames.iter().any(|frame| !frame.operations.is_empty());
+        Self { recording: draft.link, has_operations, stages }
     }
 }
 

@@ -2,7 +2,7 @@
 //! nothing is uploaded.
 
 use protocol::{
-    ReplayError, ReplayJob, ReplayResult,
+    FigureDraft, ReplayError, ReplayJob,
     link::{MAX_LENGTH, encode_fragment},
 };
 
@@ -28,7 +28,7 @@ pub enum ShareMsg {
     /// Makes a figure of the run, up to the displayed time.
     CreateFigure,
     /// The replay worker has divided the run into stages.
-    Drafted(Box<ReplayResult>),
+    Drafted(FigureDraft),
     SetTitle(String),
     SetCaption {
         stage: usize,
@@ -62,7 +62,7 @@ impl Share {
             ShareMsg::CreateFigure => {
                 requests.push(Request::Job(Purpose::Figure, ReplayJob::Figure { is_live }));
             }
-            ShareMsg::Drafted(result) => self.draft = Some(Draft::new(*result)),
+            ShareMsg::Drafted(draft) => self.draft = Some(Draft::new(draft)),
             ShareMsg::SetTitle(text) => self.edits.title = Some(text),
             ShareMsg::SetCaption { stage, text } => {
                 if let Some(stage) = self.draft.as_ref().and_then(|draft| draft.stages.get(stage)) {

@@ -66,14 +66,13 @@ fn handle(page: &mut Model, event: Event, steps: &Steps) -> Vec<ReplayJob> {
     for effect in page.update(event, real_ms) {
         let Effect::Send(message) = effect else { continue };
         let ToConductor::Replay { id, job } = *message else { continue };
-        let mut result = ReplayResult::default();
-        match job {
-            ReplayJob::Steps { .. } => result.steps = Some(Box::new(steps.clone())),
+        let result = match job {
+            ReplayJob::Steps { .. } => ReplayResult::Steps(Box::new(steps.clone())),
             ReplayJob::Go { to: Goal::Step(StepMoment { event, .. }), .. } => {
-                result.frame = Some(Box::new(frames::Frame { event, ..frame(500) }));
+                ReplayResult::Frame(Box::new(frames::Frame { event, ..frame(500) }))
             }
-            _ => {}
-        }
+            _ => ReplayResult::Moved,
+        };
         jobs.push(job);
         let response = FromConductor::Replay { id, result: Ok(result) };
         jobs.extend(handle(page, Event::Conductor(Box::new(response)), steps));

@@ -4,9 +4,9 @@ use std::rc::Rc;
 
 use frames::{
     action::Action,
-    steps::{Step, StepKind, Steps, Subject},
+    steps::{Branch, Step, StepKind, Steps, Subject},
 };
-use protocol::{OtherRun, ReplayError, ReplayJob, ReplayResult, Run, lesson::Inside};
+use protocol::{OtherRun, ReplayJob, Run, lesson::Inside};
 use types::{
     id::StoreId,
     raft::LogPosition,
@@ -23,7 +23,7 @@ use crate::{
         side_panel::{SidePanelMsg, Tab},
         steps::{describe_step, list::listed_steps},
     },
-    run::{Session, Source, Waypoint, WaypointText, notices::PageNotice, queries::Purpose},
+    run::{Session, Source, Waypoint, WaypointText, queries::Purpose},
 };
 
 /// How often the steps of an unfinished operation are requested again, in real milliseconds.
@@ -51,8 +51,10 @@ pub enum StepsMsg {
     Close,
     /// Shows the step that a lesson's text is about, or closes the tab for `None`.
     FollowLesson(Option<Inside>),
-    /// The replay worker has returned steps or a branch.
-    Answered(Box<Result<ReplayResult, ReplayError>>),
+    /// The replay worker has returned the steps.
+    Listed(Box<Steps>),
+    /// The replay worker has returned the branch with the crash.
+    Branched(Box<Branch>),
     /// The replay worker will not answer.
     JobsCanceled,
     /// The cluster may have advanced.
@@ -107,20 +109,12 @@ impl Stepper {
                 requests.push(Request::Run(Run::Play));
                 requests.push(StepsMsg::Open(open.subject.clone()));
             }
-            (StepsMsg::Answered(result), Some(open)) => match *result {
-                Ok(ReplayResult { steps: Some(steps), .. }) => {
-                    open.on_steps(*steps, context, requests);
+            (StepsMsg::Listed(steps), Some(open)) => open.on_steps(*steps, context, requests),
+            (StepsMsg::Branched(branch), Some(open)) => {
+                if let Some(crash) = &mut open.crash {
+                    crash.branch = Some(Rc::from(branch));
                 }
-                Ok(ReplayResult { branch, .. }) => {
-                    if let Some(crash) = &mut open.crash {
-                        crash.branch = branch.map(Rc::from);
-                    }
-                }
-                Err(error) => {
-                    requests.push(StepsMsg::JobsCanceled);
-                    requests.push(Request::Notify(PageNotice::NoMoment(error)));
-                }
-            },
+            }
             (StepsMsg::JobsCanceled, Some(open)) => {
                 open.crash.take_if(|crash| crash.branch.is_none());
                 self.open.take_if(|open| open.steps.is_none());

@@ -5,18 +5,18 @@ use cluster::{
     replay::{Goal, Playback},
 };
 use mutants::RULE_REGISTRIES;
-use protocol::{ReplayError, ReplayResult, submissions::Task};
+use protocol::{ReplayError, challenge::Judgment, submissions::Task};
 use scenario::challenge::CorrectReplay;
 use submissions::PreparedChallenge;
 
 use super::{no_position_error, prepare_error, seek, unreadable};
 
-pub(super) fn judge(playback: &Playback<Server>, task: &Task) -> Result<ReplayResult, ReplayError> {
+pub(super) fn judge(playback: &Playback<Server>, task: &Task) -> Result<Judgment, ReplayError> {
     let segment = last_segment(&playback.encode_recording())?;
     let challenge = PreparedChallenge::open(task).map_err(prepare_error)?;
     let played =
         challenge.replay_segment(&segment, &|| false).map_err(|_| ReplayError::OtherChallenge)?;
-    Ok(ReplayResult { judgment: Some(Box::new(played.into())), ..ReplayResult::default() })
+    Ok(played.into())
 }
 
 pub(super) fn replay_without_bug(

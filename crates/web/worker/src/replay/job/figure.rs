@@ -5,7 +5,7 @@ use cluster::{
     replay::{Goal, Playback},
 };
 use mutants::RULE_REGISTRIES;
-use protocol::{ReplayError, ReplayResult, shared_figure::MAX_STAGES};
+use protocol::{FigureDraft, ReplayError, shared_figure::MAX_STAGES};
 
 use super::{no_position_error, seek, seek_to_end_if_live};
 
@@ -13,7 +13,7 @@ use super::{no_position_error, seek, seek_to_end_if_live};
 pub(super) fn draft(
     playback: &mut Playback<Server>,
     is_live: bool,
-) -> Result<ReplayResult, ReplayError> {
+) -> Result<FigureDraft, ReplayError> {
     seek_to_end_if_live(playback, is_live)?;
     let recording = playback.recording_up_to_position().ok_or_else(no_position_error)?;
     let link = recording.encode_link();
@@ -34,5 +34,5 @@ pub(super) fn draft(
         seek(&mut excerpt, Goal::Time(*at))?;
         frames.extend(excerpt.frame(None));
     }
-    Ok(ReplayResult { link, frames, actions, ..ReplayResult::default() })
+    Ok(FigureDraft { link, frames, actions })
 }

@@ -100,7 +100,7 @@ impl CourseTests {
 #[cfg(test)]
 mod tests {
     use protocol::{
-        FromConductor, ReplayResult, ToConductor,
+        FromConductor, Overview, ReplayResult, ToConductor,
         course::{CourseRun, CourseStep},
         lesson::{FromLesson, Text},
     };
@@ -182,15 +182,15 @@ mod tests {
     fn failed_test_event(id: protocol::RequestId) -> Event {
         let step_starts = vec![VirtualTime::new(1_000), VirtualTime::new(500_000)];
         let frames = vec![frame(1_000), frame(901_000)];
-        let result = ReplayResult {
+        let overview = Overview {
             test: Some(Box::new(CourseRun {
                 step_starts,
                 failure: Some("request timeout".to_owned()),
             })),
             frames,
-            ..ReplayResult::default()
+            ..Overview::default()
         };
-        let result = Ok(result);
+        let result = Ok(ReplayResult::Overview(Box::new(overview)));
         Event::Conductor(Box::new(FromConductor::Replay { id, result }))
     }
 

@@ -2,7 +2,7 @@
 
 use frames::action::Action;
 use protocol::{
-    FromConductor, ReplayError, ReplayResult, Run, ToConductor,
+    FromConductor, Overview, ReplayError, ReplayResult, Run, ToConductor,
     figure::{FigureStage, FigureStages, Panel},
     lesson::Text,
 };
@@ -24,8 +24,8 @@ use crate::{
     fixtures::frame,
     run::WaypointText,
     testing::{
-        answer, dispatch, finish_seek, frame_mut, moment, open_page_at_url, open_run, receive,
-        receive_frame, recorded_run, request_id, sent, sent_runs, sent_seek, shown_time,
+        answer, dispatch, finish_seek, frame_mut, moment, open_page_at_url, open_run, overview,
+        receive, receive_frame, recorded_run, request_id, sent, sent_runs, sent_seek, shown_time,
     },
 };
 
@@ -67,7 +67,7 @@ fn scenario() -> ReplayResult {
         times: [1_000, 400_000, 901_000].map(VirtualTime::new).into(),
         ..FigureStages::new(None, vec![stage("first"), second, stage("last")])
     };
-    ReplayResult { stages: Box::new(stages), ..recorded_run() }
+    ReplayResult::Overview(Box::new(Overview { stages, ..overview() }))
 }
 
 fn page_with_scenario() -> Model {

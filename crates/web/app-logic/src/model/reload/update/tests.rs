@@ -98,7 +98,7 @@ fn reload_restores_paused_moment_and_accepts_commands() {
     assert_eq!((model.session.selected(), model.side_panel.tab), (Some(S3), Some(Tab::Data)));
     assert!(model.inspector.is_open(Section::Raft));
 
-    let result = Ok(ReplayResult { frame: Some(Box::new(before)), ..ReplayResult::default() });
+    let result = Ok(ReplayResult::Frame(Box::new(before)));
     receive(&mut model, FromConductor::Replay { id, result });
     assert!(model.session.shows_state_before_reload());
     let crash = dispatch_actions(&mut model, Msg::Run(commands::CRASH.on(S3)));
@@ -169,7 +169,7 @@ fn saved_state_of_solved_challenge() -> Option<ViewState> {
     let result = Ok(frames::action::ActionOutcome::Done);
     let messages = receive(&mut model, FromConductor::Acted { id: 0, result });
     let (id, _) = find_replay_job(&messages).expect("the page requests the recording");
-    let result = Ok(ReplayResult { link: vec![7], ..ReplayResult::default() });
+    let result = Ok(ReplayResult::Link(vec![7]));
     receive(&mut model, FromConductor::Replay { id, result });
     let mut view = model.view_state()?;
     view.challenge.as_mut()?.standing.verdict =
