@@ -111,7 +111,7 @@ impl Page {
                 lang: setup.lang.unwrap_or_default(),
                 ..Appearance::default()
             },
-            shows_guide: setup.welcome == Some(true),
+            shows_guide: setup.options.welcome == Some(true),
         };
         let shared = SharedModel::new(Model::new(setup, preferences));
         let emitted = Rc::new(RefCell::new(VecDeque::new()));

@@ -1,6 +1,10 @@
 //! The pages of the application.
 
-use app_logic::{Page, features::lessons::course::has_side_panel, run::Displayed};
+use app_logic::{
+    Page,
+    features::lessons::course::has_side_panel,
+    run::{Content, Displayed},
+};
 
 /// The page that is shown. The URL's query selects it, because static hosts cannot route paths.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr)]
@@ -23,7 +27,7 @@ impl Route {
     pub fn of(model: &Page) -> Self {
         let setup = &model.session.setup;
         match model.session.displayed() {
-            _ if setup.submissions => Self::Submissions,
+            _ if setup.content == Content::Submissions => Self::Submissions,
             _ if model.presenter.on => Self::Presenter,
             _ if setup.embed => Self::Figure,
             Displayed::Sandbox(_) | Displayed::Recorded(_) if has_side_panel(model) => Self::Lesson,

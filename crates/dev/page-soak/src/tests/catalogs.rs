@@ -154,7 +154,7 @@ fn every_lesson_opens() {
     });
     let entries = lessons.map(|lesson| lesson_entry(&lesson.id)).chain(paths).collect();
     check_entries(&Overlay::Learn, entries, |page, id| {
-        page.session.setup.lesson.as_deref() == Some(id)
+        page.session.origin.lesson() == Some(id)
             && page.lessons.open.as_ref().is_some_and(|view| view.state != StepState::Preparing)
     });
 }

@@ -203,15 +203,13 @@ fn link_opens_with_the_view_and_selection_of_its_author() {
     author.send(ShareMsg::CreateFigure);
     let form = FigureForm::new(&author.page, &ENGLISH).expect("the figure is drafted");
     let figure = form.link.expect("the figure has a link").url("");
-    let mut setup = Setup::default();
-    setup.read_fragment(&figure);
+    let setup = Setup::from_url("", &figure);
     let mut reader = Browser::open(setup);
     reader.send(PlayerMsg::Next);
     assert_eq!(reader.page.session.frame().map(|frame| frame.region.id.get()), Some(2));
 
     for query in ["", "embed=1"] {
-        let mut setup = Setup::from_query(query);
-        setup.read_fragment(&link);
+        let setup = Setup::from_url(query, &link);
         let reader = Browser::open(setup);
         assert_eq!(StageMode::shown(&reader.page), StageMode::Map, "{query}");
         // The stand-in does not continue the run in an embed.
@@ -249,8 +247,7 @@ fn link_and_figure_report_the_stall_that_their_author_saw() {
     let end = now(&author);
 
     let readers = [link, figure].map(|url| {
-        let mut setup = Setup::default();
-        setup.read_fragment(&url);
+        let setup = Setup::from_url("", &url);
         let mut reader = Browser::open(setup);
         reader.send(PlayerMsg::Scrub(end));
         reader

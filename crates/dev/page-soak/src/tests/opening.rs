@@ -51,9 +51,7 @@ fn parse(url: &str) -> Setup {
     let url = url.replace("RECORDING", RECORDING);
     let url = url.replace("#RUN", &FRAGMENTS.run).replace("#FIGURE", &FRAGMENTS.figure);
     let (query, fragment) = url.split_at(url.find('#').unwrap_or(url.len()));
-    let mut setup = Setup::from_query(query);
-    setup.read_fragment(fragment);
-    setup
+    Setup::from_url(query, fragment)
 }
 
 /// The name of an enum's variant.

@@ -101,8 +101,7 @@ fn check_link(browser: &mut Browser, live: &Screen, rng: &mut Rng) -> Result<()>
     let link = link.with_context(|| format!("no link: {:?}", browser.page.session.notices))?;
     browser.send(Msg::Close);
 
-    let mut setup = Setup::default();
-    setup.read_fragment(&link.url(""));
+    let setup = Setup::from_url("", &link.url(""));
     let other = Browser::open(setup);
     ensure!(StageMode::shown(&other.page) == StageMode::shown(&browser.page), "another view");
     ensure!(other.page.session.selected() == Some(store), "{store} is not selected");

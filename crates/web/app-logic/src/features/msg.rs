@@ -27,7 +27,7 @@ use crate::{
         steps::StepsMsg,
         timeline::TimelineMsg,
     },
-    run::{Source, notices::PageNotice, setup::Setup},
+    run::{Source, notices::PageNotice, opens_sandbox},
 };
 
 /// A user action, or news that the page passes on to a feature.
@@ -112,7 +112,7 @@ impl Msg {
     /// Whether the message ends the displayed sandbox without unloading the page.
     pub(crate) fn leaves_sandbox(&self) -> bool {
         match self {
-            Self::Navigate(url) => Setup::from_query(url).is_sandbox(),
+            Self::Navigate(url) => opens_sandbox(url),
             Self::Player(PlayerMsg::Open(run)) => !Source::of(run).is_derived(),
             Self::Player(PlayerMsg::GoHome | PlayerMsg::Copy(_)) => true,
             _ => false,

@@ -1,7 +1,9 @@
 //! Tells the features what has happened to the session.
 
+use protocol::lesson::ToLesson;
+
 use crate::{
-    Model, Overlay,
+    Effect, Model, Msg, Overlay,
     features::{
         bugs::BugMsg,
         challenges::ChallengeMsg,
@@ -9,6 +11,8 @@ use crate::{
         embed::HostMsg,
         inspector::InspectorMsg,
         lessons::{LessonMsg, course::CourseMsg},
+        map::StageMode,
+        request::Request,
         share::ShareMsg,
         side_panel::{SidePanelMsg, Tab},
         stage::StageMsg,
@@ -16,7 +20,7 @@ use crate::{
         timeline::TimelineMsg,
     },
     model::Reload,
-    run::SessionChange,
+    run::{SessionChange, SharedView, opening, queries::Purpose},
 };
 
 impl Model {
@@ -24,7 +28,7 @@ impl Model {
         match change {
             SessionChange::Cluster => {
                 self.reload = Reload::default();
-                self.awaits_file = false;
+                self.page.session.queries.discard(&Purpose::File);
                 self.page.overlay = None;
                 self.request(SidePanelMsg::Close);
                 self.request(LessonMsg::Reset);
@@ -44,6 +48,17 @@ impl Model {
                 self.request(TimelineMsg::Reset);
                 self.request(InspectorMsg::Invalidate);
             }
+            SessionChange::Ready => {
+                if self.session.setup.embed {
+                    self.apply_shared_view();
+                }
+                if let Some(verdict) = self.session.challenge.verdict {
+                    self.request(HostMsg::Decided { is_reached: verdict.is_won() });
+                } else if let Some(goal) = self.session.goal.clone() {
+                    self.request(Effect::Lesson(Box::new(ToLesson::Goal(goal))));
+                }
+            }
+            SessionChange::MovesLost => self.reload = Reload::default(),
             SessionChange::Opened => {
                 self.request(TimelineMsg::FitRun);
                 self.apply_shared_view();
@@ -59,11 +74,24 @@ impl Model {
                 .requests
                 .extend(Tab::of_panel(panel).map(|tab| SidePanelMsg::Reveal(tab).into())),
             SessionChange::JobsCanceled => {
-                self.finish_loading_figure();
+                opening::finish_figure(&mut self.page.session);
                 self.request(ChallengeMsg::JobsCanceled);
                 self.request(ShareMsg::JobsCanceled);
                 self.request(StepsMsg::JobsCanceled);
             }
+        }
+    }
+
+    /// Selects what the author of the link had selected.
+    fn apply_shared_view(&mut self) {
+        let SharedView { region, store, is_map } =
+            std::mem::take(&mut self.page.session.deferred.view);
+        self.requests.extend(region.map(Request::ShowRegion));
+        if let Some(store) = store.filter(|store| self.cluster().store(*store).is_some()) {
+            self.request(Request::Select(Some(store)));
+        }
+        if is_map {
+            self.request(Msg::StageMode(StageMode::Map));
         }
     }
 }

@@ -20,37 +20,34 @@ use crate::{
         inspector::InspectorMsg,
         presenter::PresenterMsg,
         regions::RegionMsg,
+        request::Request,
         settings::SettingsMsg,
         share::ShareMsg,
         side_panel::{SidePanelMsg, Tab},
         stage::{InspectedMessage, StageMsg, selected_message},
         steps::StepsMsg,
     },
-    run::{Phase, notices::PageNotice, queries::Purpose, setup::known_name},
+    run::{
+        Phase,
+        notices::PageNotice,
+        opening::{self, Resumed},
+        queries::Purpose,
+        setup::known_name,
+    },
 };
 
 impl Model {
     pub(super) fn on_conductor_message(&mut self, message: FromConductor) {
         let session = &mut self.page.session;
         match message {
-            FromConductor::Hello => {
-                // Take over only once, so that another tab can reclaim the cluster.
-                let take_over = std::mem::take(&mut session.setup.take_over);
-                self.open_cluster(take_over);
-            }
+            FromConductor::Hello => opening::on_hello(session),
             FromConductor::Opened { cluster, disks, resumed } => {
                 self.on_opened(cluster, disks, resumed);
             }
             FromConductor::StorageFull(usage) => {
                 session.storage.full = usage.map(|usage| (usage, None));
             }
-            FromConductor::OpenElsewhere => {
-                if session.setup.advance_embed_slot() || session.setup.give_up_saved_cluster() {
-                    session.restart_worker();
-                } else {
-                    session.phase = Phase::Elsewhere;
-                }
-            }
+            FromConductor::OpenElsewhere => opening::on_open_elsewhere(session),
             FromConductor::TakenOver => {
                 session.phase = Phase::TakenOver;
                 session.effects.push(Effect::StopWorker);
@@ -71,14 +68,16 @@ impl Model {
                 // The conductor has paused, but a challenge's goal is the damage that follows.
                 if !session.is_challenge() {
                     self.reveal_checks();
-                } else if session.startup.verdict.is_none() && session.is_running() {
+                } else if session.challenge.verdict.is_none() && session.is_running() {
                     session.run(Run::Play);
                 }
             }
-            FromConductor::Fatal { message } => self.on_worker_exit(message),
-            // During a lesson, the lesson worker handles the script's result.
-            FromConductor::Scripted(_) if session.setup.lesson.is_some() => {}
-            FromConductor::Scripted(result) => self.on_script_finished(result.map(drop)),
+            FromConductor::Fatal { message } => opening::on_worker_exit(session, message),
+            FromConductor::Scripted(result) => {
+                opening::on_script_finished(session, result.map(drop));
+                let actions = session.deferred.actions.drain(..);
+                self.requests.extend(actions.map(|next| Request::Send(next.action, next.purpose)));
+            }
             FromConductor::ScriptAt(at) => session.on_script_progress(at),
             FromConductor::Notice(Notice::CannotOpen(error)) => {
                 session.phase = Phase::CannotOpen(error);
@@ -95,7 +94,7 @@ impl Model {
 
     /// A lesson explains its own violations, and the report would cover what it points to.
     fn reveal_checks(&mut self) {
-        if self.session.setup.lesson.is_none() {
+        if self.session.origin.lesson().is_none() {
             self.request(SidePanelMsg::Reveal(Tab::Checks));
         }
     }
@@ -128,14 +127,14 @@ impl Model {
         self.request(StepsMsg::Advanced);
         self.request(PresenterMsg::Advanced);
         self.request(HostMsg::Advanced);
-        self.open_content_from_url();
+        self.open_deferred_run();
     }
 
     pub(super) fn on_action_result(&mut self, id: RequestId, result: Result<(), Misuse>) {
         let session = &mut self.page.session;
         session.pending.acknowledge(id, result.is_ok());
-        session.startup.moves += usize::from(result.is_ok());
-        self.reload.on_action();
+        session.challenge.moves += usize::from(result.is_ok());
+        self.reload.request = None;
         let purpose = session.queries.pending.remove(&id);
         if let Err(misuse) = &result
             && purpose != Some(Purpose::Submit)
@@ -185,7 +184,7 @@ impl Model {
             Ok(ReplayResult::Saved(cluster)) => self.open_copy(&cluster, purpose),
             Ok(ReplayResult::UnsavedCopy(recording)) => {
                 self.open_copy(&known_name(UNSAVED_COPY), purpose);
-                self.page.session.startup.unsaved_copy = Some(recording);
+                self.page.session.resumed = Some(Resumed::UnsavedCopy(recording));
             }
             Ok(ReplayResult::Judgment(judgment)) => self.request(ChallengeMsg::Judged(judgment)),
             Ok(ReplayResult::Answer(answer)) => self.on_query_result(purpose, *answer),
@@ -193,7 +192,7 @@ impl Model {
             Ok(ReplayResult::Branch(branch)) => self.request(StepsMsg::Branched(branch)),
             Err(error) => self.on_job_failed(id, &purpose, error),
         }
-        self.finish_loading_figure();
+        opening::finish_figure(&mut self.page.session);
     }
 
     /// Passes the encoded run to whoever has asked for it.
@@ -201,7 +200,10 @@ impl Model {
         match purpose {
             Purpose::Share => self.request(ShareMsg::Encoded(Ok(link))),
             Purpose::HostLink(request) => self.request(HostMsg::Encoded(request, Ok(link))),
-            Purpose::Copy(actions) => self.continue_embed(link, actions),
+            Purpose::Copy(actions) => {
+                opening::continue_embed(&mut self.page.session, link);
+                self.defer(actions);
+            }
             Purpose::Undo => self.on_move_undone(link),
             Purpose::Autosave => self.on_challenge_saved(link),
             Purpose::Moves => {
@@ -235,7 +237,8 @@ impl Model {
             Purpose::Act | Purpose::Autosave | Purpose::Inspect | Purpose::RowsBefore => {}
             Purpose::Recording | Purpose::Disks => {}
             // These are never jobs.
-            Purpose::Submit | Purpose::Setting(_) | Purpose::HostAct(_) | Purpose::Script => {}
+            Purpose::Submit | Purpose::Setting(_) | Purpose::HostAct(_) => {}
+            Purpose::File | Purpose::Script => {}
         }
     }
 

@@ -60,7 +60,7 @@ fn embed_options_override_scenario_file() {
         let mut model = embed_page(more);
         receive_from_lesson(&mut model, FromLesson::File(Box::new(challenge_file())));
         let options = &model.session.setup.options;
-        assert_eq!(options.goal.as_deref(), Some(goal));
+        assert_eq!(model.session.goal.as_deref(), Some(goal));
         assert_eq!(options.allow_parameter().as_deref(), Some(allow));
     }
 }
@@ -106,7 +106,7 @@ fn goal_is_dropped_if_file_is_rejected_or_script_fails() {
     let failure = ScriptFailure::Line("line 7: no".to_owned());
     receive(&mut failed, FromConductor::Scripted(Err(failure)));
     for (model, reason) in [(rejected, "line 3"), (failed, "a b.toml, line 7: no")] {
-        assert_eq!(model.session.setup.options.goal, None);
+        assert_eq!(model.session.goal, None);
         let notice = model.session.notices.last().map(|notice| &notice.what);
         assert_eq!(notice, Some(&PageNotice::File(reason.to_owned())));
     }

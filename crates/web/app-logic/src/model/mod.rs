@@ -12,7 +12,6 @@ mod home_tests;
 mod lifecycle;
 mod perform;
 pub mod reload;
-mod startup;
 #[cfg(test)]
 pub(crate) mod tests;
 mod workers;
@@ -26,7 +25,7 @@ use crate::{
         request::Request, settings::appearance::Appearance,
     },
     model::reload::Reload,
-    run::{Phase, Session, notices::PageNotice, setup::Setup},
+    run::{Phase, Session, notices::PageNotice, opening, setup::Setup},
 };
 
 /// What the browser remembers about the user.
@@ -42,8 +41,6 @@ pub struct Preferences {
 pub struct Model {
     page: Page,
     reload: Reload,
-    /// Whether the lesson worker is parsing a scenario file.
-    awaits_file: bool,
     /// The requests that the current step has led to.
     requests: Vec<Request>,
 }
@@ -101,14 +98,14 @@ impl Model {
             Event::Loaded => self.on_loaded(),
             Event::Msg(msg) => self.request(msg),
             Event::Conductor(message) => self.on_conductor_message(*message),
-            Event::ConductorExited(error) => self.on_worker_exit(error),
+            Event::ConductorExited(error) => opening::on_worker_exit(session, error),
             Event::Download(problem) => session.download_problem = problem,
             Event::Unreadable(reason) => session.notify(PageNotice::Unreadable(reason)),
             Event::Finder(answer) => self.request(FinderMsg::Answered(Box::new(answer))),
             Event::Lesson(message) => self.on_lesson_message(message),
             Event::Host(message) => self.request(HostMsg::Request(message)),
-            Event::Scenario(text) => self.on_scenario_loaded(&text),
-            Event::Recording(result) => self.on_recording_loaded(result),
+            Event::Scenario(text) => opening::on_scenario(session, &text),
+            Event::Recording(result) => opening::on_recording(session, result),
             Event::AdvancePlayback => session.advance_playback(*real_ms),
             Event::Refresh => {
                 session.expire_pending_speed();

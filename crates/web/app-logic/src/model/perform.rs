@@ -3,7 +3,11 @@
 use crate::{
     Model, Overlay, Page,
     features::{inspector::InspectorMsg, request::Request},
-    run::{DeferredAction, Takeover, notices::PageNotice, queries::Purpose},
+    run::{
+        notices::PageNotice,
+        opening::{DeferredAction, Takeover},
+        queries::Purpose,
+    },
 };
 use frames::action::Action;
 
@@ -23,7 +27,7 @@ impl Model {
             Request::Decide(verdict) => {
                 // Notices about the stores that the damage has stopped would cover the result.
                 session.notices.clear();
-                session.startup.verdict = Some(verdict);
+                session.challenge.verdict = Some(verdict);
             }
             Request::Run(run) => session.run(run),
             Request::Query(purpose, query) => session.query(purpose, query),
@@ -62,9 +66,9 @@ impl Model {
             // The reader takes over: a cluster continues from the displayed moment.
             let speed = if session.is_auto_speed() { None } else { Some(session.chosen_speed()) };
             let takeover = Takeover { speed, was_playing: session.is_playing() };
-            session.startup.takeover.get_or_insert(takeover);
+            session.deferred.takeover.get_or_insert(takeover);
             session.stop_playing();
-            session.startup.actions.push(DeferredAction { action, purpose });
+            session.deferred.actions.push(DeferredAction { action, purpose });
             return session.request_copy(Vec::new());
         }
         if !session.can_act() {
@@ -82,6 +86,7 @@ impl Model {
         self.request(InspectorMsg::BeforeAction(action.clone()));
         self.drain_requests();
         self.page.session.act(action, purpose);
-        self.reload.on_action();
+        // The saved run of a challenge is now outdated.
+        self.reload.request = None;
     }
 }

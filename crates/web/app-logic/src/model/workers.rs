@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use protocol::{
     Notice,
-    lesson::{FromLesson, GoalResult, LessonView, StepState},
+    lesson::{FromLesson, GoalResult, LessonView},
 };
 
 use crate::{
@@ -14,11 +14,12 @@ use crate::{
         embed::HostMsg,
         lessons::{LessonMsg, course::CourseMsg},
     },
-    run::notices::PageNotice,
+    run::{notices::PageNotice, opening, queries::Purpose},
 };
 
 impl Model {
     pub(super) fn on_lesson_message(&mut self, message: FromLesson) {
+        let expects_file = self.session.queries.is_pending(&Purpose::File);
         match message {
             FromLesson::Show(view) => self.on_lesson_view(*view),
             FromLesson::Index(index) => self.request(LessonMsg::Index(index)),
@@ -31,8 +32,9 @@ impl Model {
                 self.page.session.notify(PageNotice::Host(reason));
             }
             FromLesson::Goal(result) => self.request(ChallengeMsg::Observed(result)),
-            FromLesson::File(file) => self.on_file_loaded(*file),
-            FromLesson::Refused(reason) if self.awaits_file => self.reject_file(reason),
+            FromLesson::File(file) if expects_file => self.on_file_read(Ok(*file)),
+            FromLesson::File(_) => {}
+            FromLesson::Refused(reason) if expects_file => self.on_file_read(Err(reason)),
             FromLesson::Refused(reason) => {
                 self.request(LessonMsg::Failed(reason));
                 self.request(CourseMsg::Interrupted);
@@ -44,13 +46,7 @@ impl Model {
 
     fn on_lesson_view(&mut self, view: LessonView) {
         let session = &mut self.page.session;
-        let requested = std::mem::replace(&mut session.setup.step, view.step);
-        if requested >= view.steps {
-            session.report_invalid_parameter("step", requested + 1, format!("1 … {}", view.steps));
-        }
-        if requested != view.step {
-            session.update_url();
-        }
+        opening::on_lesson_step(session, &view);
         // The lesson's text explains the failures that its script causes.
         session.notices.retain(|notice| {
             !matches!(
@@ -58,7 +54,6 @@ impl Model {
                 PageNotice::AdminFailed(..) | PageNotice::Notice(Notice::StoreStopped { .. })
             )
         });
-        session.startup.is_ready = view.state != StepState::Preparing;
         self.request(LessonMsg::Show(Rc::new(view)));
     }
 }

@@ -20,7 +20,7 @@ impl Session {
         let id = self.queries.add(purpose);
         self.pending.add(id, action.clone());
         self.send(ToConductor::Act { id, action: action.clone() });
-        if self.setup.lesson.is_some() {
+        if self.origin.lesson().is_some() {
             self.effects.push(Effect::Lesson(Box::new(ToLesson::Acted(action))));
         }
     }

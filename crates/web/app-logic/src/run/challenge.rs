@@ -1,39 +1,69 @@
 //! The challenge that the cluster was prepared for, if any.
 
 use protocol::{
-    OtherRun,
     challenge::{ChallengeVerdict, Damage},
     link::encode_fragment,
     submissions::{File, Task},
 };
+use serde::{Deserialize, Serialize};
 
-use crate::run::{Session, queries::Purpose, url::url_param};
+use crate::run::{Content, Origin, Session, queries::Purpose, url::url_param};
+
+/// How far the user has got in a challenge.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub struct Standing {
+    /// `None` while the challenge is undecided.
+    pub verdict: Option<ChallengeVerdict>,
+    /// The number of the user's actions that the cluster has accepted.
+    pub(crate) moves: usize,
+}
+
+/// The saved run of a challenge. Its disks are not persisted, so the page replays this
+/// recording after a reload, and to undo a move.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct ChallengeRun {
+    pub(crate) recording: Vec<u8>,
+    pub(crate) standing: Standing,
+}
 
 impl Session {
     /// Whether the user has a goal to reach.
     pub const fn is_challenge(&self) -> bool {
-        self.setup.options.goal.is_some()
+        self.goal.is_some()
+    }
+
+    /// Whether the reader is meant to act, because they have a goal or specific permissions.
+    pub(crate) fn invites_action(&self) -> bool {
+        let allowed = self.setup.options.allowed.as_ref();
+        self.is_challenge() || allowed.is_some_and(|allowed| !allowed.is_empty())
+    }
+
+    /// Whether the user may continue in a copy, which has neither the text of a lesson nor the goal
+    /// of a challenge.
+    pub(crate) fn allows_copy(&self) -> bool {
+        self.origin.lesson().is_none() && !self.is_challenge()
     }
 
     /// Whether the challenge is won and the present is shown, so that a share link is a valid
     /// submission.
     pub fn can_submit(&self) -> bool {
-        self.startup.verdict.is_some_and(ChallengeVerdict::is_won) && self.is_present()
+        self.challenge.verdict.is_some_and(ChallengeVerdict::is_won) && self.is_present()
     }
 
     /// Whether a challenge on this cluster can continue from a recording.
     pub fn can_restore_moves(&self) -> bool {
-        self.setup.is_scenario_live() && self.setup.is_simulated() && self.setup.lesson.is_none()
+        let is_disposable = self.setup.embed || matches!(self.setup.content, Content::Challenge(_));
+        is_disposable && self.setup.is_simulated() && self.origin.lesson().is_none()
     }
 
     pub fn can_undo(&self) -> bool {
-        let is_busy = !self.startup.is_ready || self.queries.is_pending(&Purpose::Undo);
-        self.is_challenge() && self.can_restore_moves() && self.startup.moves > 0 && !is_busy
+        let is_busy = !self.opening.is_ready() || self.queries.is_pending(&Purpose::Undo);
+        self.is_challenge() && self.can_restore_moves() && self.challenge.moves > 0 && !is_busy
     }
 
     /// The damage with which the user has won, while the cluster is paused to show it.
     pub(crate) fn visible_damage(&self) -> Option<Damage> {
-        match self.startup.verdict? {
+        match self.challenge.verdict? {
             ChallengeVerdict::Won(damage) if self.is_present() && !self.is_running() => damage,
             _ => None,
         }
@@ -45,22 +75,19 @@ impl Session {
         let options = &self.setup.options;
         let at =
             options.at.map(|at| format!("{}.{:06}", at.get() / 1_000_000, at.get() % 1_000_000));
-        let region = options.region.map(|region| region.get().to_string());
+        let region = self.deferred.region.map(|region| region.get().to_string());
         let query = url_param("at", at.as_deref()) + &url_param("region", region.as_deref());
         let mut task = Task {
             embed: format!("?{query}"),
             file: None,
-            goal: options.goal.clone()?,
+            goal: self.goal.clone()?,
             allow: options.allow_parameter().unwrap_or_default().replace('+', " "),
         };
-        match &self.setup.run {
-            Some(OtherRun::Recording(run)) if self.setup.continues_recording() => {
-                task.embed += &encode_fragment(run);
-            }
-            _ => {
-                let file = self.startup.file.as_ref()?;
-                task.file = Some(File { name: file.name.clone(), bytes: file.text.clone().into() });
-            }
+        if let Origin::Recording(run) = &self.origin {
+            task.embed += &encode_fragment(run);
+        } else {
+            let file = self.file.as_ref()?;
+            task.file = Some(File { name: file.name.clone(), bytes: file.text.clone().into() });
         }
         Some(Box::new(task))
     }

@@ -36,7 +36,7 @@ pub enum Effect {
     /// Fetch the lesson with this id or URL, and start it at this step.
     FetchLesson(String, usize),
     /// Fetch the scenario with this id.
-    FetchScenario(&'static str),
+    FetchScenario(String),
     /// Fetch a custom file from this URL for the lesson worker.
     FetchFile(String),
     /// Fetch the recording from this URL.

@@ -76,7 +76,7 @@ impl Session {
         if self.is_opening_run() {
             self.send(ToConductor::EndWatch);
         }
-        self.opening = None;
+        self.loading = None;
         if let Some(player) = self.player_mut() {
             player.pending_seek = None;
         }

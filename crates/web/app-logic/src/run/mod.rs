@@ -6,7 +6,7 @@
 use std::rc::Rc;
 
 use frames::{Frame, permission::Permission};
-use protocol::{ToConductor, figure::Panel};
+use protocol::{ToConductor, figure::Panel, scenario::ScenarioFile};
 use types::{id::StoreId, verdict::Violation};
 
 use crate::{
@@ -15,8 +15,10 @@ use crate::{
     run::{
         history::History,
         notices::{PageNotice, ShownNotice},
+        opening::{Deferred, Resumed},
+        options::Options,
         queries::Queries,
-        setup::Setup,
+        setup::{Setup, SetupError},
         time::TimeControl,
     },
 };
@@ -24,12 +26,14 @@ use crate::{
 mod actions;
 mod admin;
 mod challenge;
+mod content;
 pub(crate) mod effect;
 pub mod history;
 mod jobs;
 mod live;
 pub mod notices;
 mod open;
+pub mod opening;
 pub mod options;
 mod permission;
 mod phase;
@@ -42,7 +46,6 @@ mod seek;
 pub mod setup;
 mod shared_view;
 pub mod speed;
-mod startup;
 mod storage;
 pub mod theme;
 mod time;
@@ -50,20 +53,19 @@ pub mod url;
 mod wait;
 mod waypoints;
 
+pub(crate) use self::{challenge::ChallengeRun, player::is_same_instant};
 pub use self::{
+    challenge::Standing,
+    content::{Content, NamedRun},
+    opening::{Opening, Origin},
     phase::Phase,
     player::Player,
     recording::{Recording, Source},
-    sandbox::Sandbox,
+    sandbox::{Sandbox, opens_sandbox},
     shared_view::SharedView,
-    startup::Startup,
     storage::Storage,
     wait::{DownloadProblem, DownloadProblemKind},
     waypoints::{Waypoint, WaypointPosition, WaypointText},
-};
-pub(crate) use self::{
-    player::is_same_instant,
-    startup::{DeferredAction, Takeover},
 };
 
 /// What the page shows. State that belongs to a mode lives in its variant, so leaving the mode
@@ -96,6 +98,10 @@ pub(crate) enum SessionChange {
     Cluster,
     /// Another run is displayed, or the cluster has started over.
     Run,
+    /// The cluster has reached the state that the URL asks for.
+    Ready,
+    /// The saved moves of a challenge cannot be replayed, so the challenge starts over.
+    MovesLost,
     /// A recording has been opened.
     Opened,
     /// The page has left the present.
@@ -119,7 +125,18 @@ pub struct Session {
     pub phase: Phase,
     pub storage: Storage,
     pub download_problem: Option<DownloadProblem>,
-    pub startup: Startup,
+    pub origin: Origin,
+    pub opening: Opening,
+    /// The custom scenario file that the origin comes from.
+    pub(crate) file: Option<Rc<ScenarioFile>>,
+    pub(crate) resumed: Option<Resumed>,
+    pub(crate) deferred: Deferred,
+    /// The conditions of the challenge, from the URL or its file. They are dropped if the run that
+    /// they are about cannot be prepared.
+    pub(crate) goal: Option<String>,
+    pub challenge: Standing,
+    /// The newest saved run of the challenge.
+    pub(crate) saved_moves: Option<ChallengeRun>,
     pub queries: Queries,
     /// The notices that the user has not closed.
     pub notices: Vec<ShownNotice>,
@@ -129,7 +146,7 @@ pub struct Session {
     pub(crate) pending: Pending,
     pub(crate) time: TimeControl,
     /// The run that the replay worker is loading.
-    opening: Option<Source>,
+    loading: Option<Source>,
     next_notice: u64,
     pub(crate) effects: Vec<Effect>,
     pub(crate) changes: Vec<SessionChange>,
@@ -138,17 +155,18 @@ pub struct Session {
 impl Session {
     /// The session of a page that has just loaded.
     pub fn new(setup: Setup) -> Self {
-        let displayed = if setup.is_sandbox() {
-            Displayed::Sandbox(Sandbox::default())
+        let Setup { content, run, goal, embed, errors, .. } = setup.clone();
+        let Options { at, region, view, .. } = setup.options;
+        let deferred = Deferred { run, at, view, region, ..Deferred::default() };
+        let mut session = Self { setup, goal, deferred, ..Self::default() };
+        session.origin = Origin::of_url(&session);
+        if !embed && matches!(content, Content::Lesson(_) | Content::Challenge(_) | Content::Copy) {
+            session.displayed = Displayed::Sandbox(Sandbox::default());
+        }
+        if errors.iter().any(SetupError::is_fatal) {
+            session.phase = Phase::BadUrl;
         } else {
-            Displayed::Live
-        };
-        let mut session =
-            Self { phase: Phase::initial(&setup), setup, displayed, ..Self::default() };
-        if session.phase != Phase::BadUrl {
-            for error in std::mem::take(&mut session.setup.errors) {
-                session.notify(PageNotice::Value(error));
-            }
+            errors.into_iter().for_each(|error| session.notify(PageNotice::Value(error)));
         }
         session
     }

@@ -4,8 +4,8 @@ use frames::Frame;
 use protocol::{Goal, OtherRun, Overview, ReplayError, ToConductor};
 
 use crate::run::{
-    Displayed, Phase, Player, Recording, Session, SessionChange, Source, notices::PageNotice,
-    queries::Purpose,
+    Displayed, NamedRun, Phase, Player, Recording, Session, SessionChange, Source,
+    notices::PageNotice, queries::Purpose,
 };
 
 impl Session {
@@ -25,7 +25,7 @@ impl Session {
             self.go_home();
         }
         if self.phase != Phase::Open || self.live.newest.is_none() {
-            self.setup.run = Some(run);
+            self.deferred.run = Some(NamedRun::Run(run));
             return;
         }
         if self.has_pending_view_job() {
@@ -40,7 +40,7 @@ impl Session {
 
     /// Asks the replay worker for `run`, which then opens in the player.
     pub(crate) fn load_run(&mut self, run: OtherRun, source: Source) {
-        self.opening = Some(source);
+        self.loading = Some(source);
         self.queries.discard(&Purpose::OpenRun);
         let id = self.queries.add(Purpose::OpenRun);
         self.send(ToConductor::Watch { id, run });
@@ -48,7 +48,7 @@ impl Session {
 
     /// Displays the run that has loaded, or a notice if that failed.
     pub(crate) fn on_run_opened(&mut self, result: Result<Box<Overview>, ReplayError>) {
-        let Some(source) = self.opening.take() else {
+        let Some(source) = self.loading.take() else {
             return;
         };
         match result {
@@ -72,8 +72,8 @@ impl Session {
             return self.go_live();
         };
         // The region that a figure's author had selected may not exist at its first stages.
-        for stage in recording.waypoints.iter_mut().filter(|waypoint| waypoint.text.is_some()) {
-            stage.region = stage.region.or(self.setup.shared_view.region);
+        for waypoint in recording.waypoints.iter_mut().filter(|waypoint| waypoint.text.is_some()) {
+            waypoint.region = waypoint.region.or(self.deferred.view.region);
         }
         let Some(newest) = recording.run.newest.clone() else {
             return;
@@ -94,7 +94,7 @@ impl Session {
         self.show_frame(frame);
         self.select_leader();
 
-        match (self.setup.options.at.take(), waypoint) {
+        match (self.deferred.at.take(), waypoint) {
             (Some(at), _) => self.seek(Goal::Time(at), None),
             (None, Some(waypoint)) if waypoint.at == shown => {
                 self.point_out_waypoint(index, &waypoint);

@@ -1,18 +1,17 @@
-//! URL parameters that control an embed's content and initial state.
+//! URL parameters that control how the content is shown, and its initial state.
 
 use frames::{
     permission::{self, Permission},
     until::{Until, UntilEvent},
 };
-use protocol::{BUILT_IN_SCENARIOS, challenge::address_of_name};
 use types::{id::RegionId, time::VirtualTime};
 
 use crate::{
     run::{
+        Content, SharedView,
         setup::{Setup, SetupError, closest_parameter},
         speed::Speed,
         theme::Theme,
-        url::is_custom_file,
     },
     text::format::truncate,
 };
@@ -39,18 +38,6 @@ pub const PARAMETERS: [&str; 19] = [
     "theme",
     "title",
     "until",
-];
-
-/// The figures that are downloaded from `www/examples/figures` instead of being built in.
-const GALLERY_FIGURES: [&str; 8] = [
-    "compaction",
-    "deposed-leader-read",
-    "figure-8e",
-    "first-election",
-    "follower-crash",
-    "install-snapshot",
-    "replace-member",
-    "terms",
 ];
 
 /// A part of the page that an embed can show.
@@ -100,18 +87,15 @@ const UNTIL_EVENTS: [(&str, UntilEvent); 6] = [
 /// Maximum length of the title and caption, in characters.
 const MAX_TEXT_CHARS: usize = 300;
 
-/// Embed options parsed from the URL.
+/// The options in the URL that apply to any content.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Options {
-    /// The id of the built-in scenario to start from.
-    pub scenario: Option<&'static str>,
-    /// The URL of a custom scenario file, used instead of a built-in scenario.
-    pub file: Option<String>,
-
+    /// The step at which to open a lesson, counted from 0.
+    pub step: usize,
+    /// The learning path that the lesson belongs to, counted from 0.
+    pub path: Option<usize>,
     /// The time at which to open the scenario. `None` uses the scenario's default.
     pub at: Option<VirtualTime>,
-    /// The URL of a recording to open. Cleared after the download, except in embeds.
-    pub recording: Option<String>,
     /// The parts to show. Empty selects the defaults.
     pub parts: Vec<Part>,
     /// The title. `None` uses the scenario's title or the page name.
@@ -129,8 +113,15 @@ pub struct Options {
     pub region: Option<RegionId>,
     /// Whether to use a larger font size.
     pub is_large: bool,
-    /// The reader's goal, written as scenario conditions.
-    pub goal: Option<String>,
+    /// What to select in the run of a share link.
+    pub view: SharedView,
+    /// If set, the symptom finder opens with this text.
+    pub symptom: Option<String>,
+    /// Whether to show the guide, if the URL specifies it.
+    pub welcome: Option<bool>,
+    /// Whether the page takes the cluster over from another tab. Set by the link that opens an
+    /// embed in its own tab.
+    pub take_over: bool,
     /// What the reader and the host page may do. `None` allows everything.
     pub allowed: Option<Vec<Permission>>,
 }
@@ -144,11 +135,6 @@ impl Options {
         } else {
             self.parts.contains(&part)
         }
-    }
-
-    /// Whether the reader is meant to act, because they have a goal or specific permissions.
-    pub(crate) fn invites_action(&self) -> bool {
-        self.goal.is_some() || self.allowed.as_ref().is_some_and(|allowed| !allowed.is_empty())
     }
 
     /// The value of the `show` parameter, or `None` for the default parts.
@@ -166,24 +152,11 @@ impl Options {
 impl Setup {
     /// Parses an embed parameter. Returns `false` if `name` is not one.
     pub(crate) fn parse_option(&mut self, name: &str, text: &str) -> bool {
-        let non_empty_text =
-            || Some(truncate(text, MAX_TEXT_CHARS)).filter(|text| !text.is_empty());
         match name {
-            "scenario" if is_custom_file(text) => self.options.file = Some(text.to_owned()),
-            "scenario" if text.starts_with("challenge-") => {
-                let choices = "challenge-second-vote, challenge-figure-8, …";
-                self.options.file = self.parse(name, text, address_of_name, choices);
+            "step" => {
+                self.options.step = self.parse(name, text, parse_position, "1, 2, …").unwrap_or(0);
             }
-            "scenario" if GALLERY_FIGURES.contains(&text) => {
-                self.options.file = Some(format!("examples/figures/{text}.toml"));
-            }
-            "scenario" => {
-                let parse =
-                    |text: &str| BUILT_IN_SCENARIOS.into_iter().find(|scenario| *scenario == text);
-                let choices = "election, split-vote, minority, longest-log, figure-7, figure-8, \
-                    joint, snapshot, region-split, batching, NAME.toml";
-                self.options.scenario = self.parse(name, text, parse, choices);
-            }
+            "path" => self.options.path = self.parse(name, text, parse_position, "1, 2, …"),
             "at" => {
                 let parse = |text: &str| parse_decimal(text, 6).map(VirtualTime::new);
                 self.options.at = self.parse(name, text, parse, "0.5, 12, …");
@@ -199,18 +172,17 @@ impl Setup {
                     self.parse(name, text, Permission::parse_list, permission::VALID_NAMES);
                 self.options.allowed = Some(allowed.unwrap_or_default());
             }
-            "symptom" => self.symptom = Some(text.to_owned()),
+            "symptom" => self.options.symptom = Some(text.to_owned()),
             "theme" => self.theme = self.parse(name, text, Theme::from_name, "auto, light, dark"),
-            "recording" => self.options.recording = Some(text.to_owned()),
-            "title" => self.options.title = non_empty_text(),
+            "title" if text.is_empty() => self.options.title = None,
+            "title" => self.options.title = Some(truncate(text, MAX_TEXT_CHARS)),
             "caption" => self.options.caption = Some(truncate(text, MAX_TEXT_CHARS)),
             // Unlike the title, the goal is not truncated, because that would change its meaning.
-            "goal" => self.options.goal = Some(text.to_owned()),
+            "goal" => self.goal = Some(text.to_owned()),
             "paused" => self.options.is_paused = self.parse_flag(name, text),
             "speed" => self.options.speed = self.parse(name, text, parse_speed, "auto, 0.01 to 10"),
             "until" => {
-                let all = "leader, vote, commit, snapshot, members, split";
-                self.options.until = self.parse(name, text, parse_until, all);
+                self.options.until = self.pick(name, text, &UNTIL_EVENTS).map(UntilEvent::anywhere);
             }
             // `embed.js` handles a valid `link` itself, so any value that arrives here is an error.
             "link" => {
@@ -221,9 +193,7 @@ impl Setup {
                 self.options.region = self.parse(name, text, parse, "1, 2, …");
             }
             "text" => {
-                let parse =
-                    |text: &str| lookup_by_name(&[("normal", false), ("large", true)], text);
-                let is_large = self.parse(name, text, parse, "normal, large");
+                let is_large = self.pick(name, text, &[("normal", false), ("large", true)]);
                 self.options.is_large = is_large == Some(true);
             }
             _ => return false,
@@ -245,23 +215,25 @@ impl Setup {
             })
             .map(|(_, name)| SetupError::Duplicate(name.clone()));
         self.errors.extend(duplicates);
-        let has_scenario = self.options.scenario.is_some() || self.options.file.is_some();
-        let may_have_steps = self.lesson.is_some() || self.options.file.is_some();
-        for (is_missing, name, needed) in [
-            (self.step > 0 && !may_have_steps, "step", "lesson"),
-            (self.options.at.is_some() && !has_scenario, "at", "scenario"),
-        ] {
-            if is_missing {
-                self.errors.push(SetupError::Requires(name, needed));
-            }
+        let is_given = |wanted: &str| names.iter().any(|name| name == wanted);
+        let may_have_steps = matches!(self.content, Content::Lesson(_) | Content::File(_));
+        if self.options.step > 0 && !may_have_steps {
+            self.errors.push(SetupError::Requires("step", "lesson"));
         }
-        let others = ["bug", "test"].into_iter();
-        let others = others.filter(|other| names.iter().any(|name| name == other));
+        if self.options.at.is_some() && !is_given("scenario") {
+            self.errors.push(SetupError::Requires("at", "scenario"));
+        }
+        let others = ["bug", "test"].into_iter().filter(|name| is_given(name));
         self.errors.extend(others.map(SetupError::NotEmbedded));
     }
 }
 
-fn lookup_by_name<T: Copy>(all: &[(&str, T)], name: &str) -> Option<T> {
+/// Converts a number that counts from 1 to an index.
+fn parse_position(text: &str) -> Option<usize> {
+    text.parse::<usize>().ok()?.checked_sub(1)
+}
+
+pub(super) fn lookup_by_name<T: Copy>(all: &[(&str, T)], name: &str) -> Option<T> {
     let found = all.iter().find(|(known, _)| *known == name);
     found.map(|(_, value)| *value)
 }
@@ -304,8 +276,8 @@ mod tests {
     use super::*;
 
     fn parse(pairs: &[(&str, &str)]) -> Setup {
-        let pairs = pairs.iter();
-        Setup::from_pairs(pairs.map(|(name, text)| ((*name).to_owned(), (*text).to_owned())))
+        let mut query = form_urlencoded::Serializer::new(String::new());
+        Setup::from_query(&query.extend_pairs(pairs).finish())
     }
 
     /// Extracts the names from the list in `text` that starts with `prefix`.
@@ -399,16 +371,16 @@ mod tests {
     #[test]
     fn challenge_has_a_short_name() {
         let setup = parse(&[("scenario", "challenge-figure-8"), ("embed", "1")]);
-        assert_eq!(setup.options.file.as_deref(), Some("scenarios/challenges/figure-8.toml"));
+        assert_eq!(setup.content, Content::File("scenarios/challenges/figure-8.toml".to_owned()));
         assert_eq!(parse(&[("scenario", "challenge-figure-9")]).errors.len(), 1);
     }
 
     #[test]
     fn scenario_is_live_only_in_embed() {
         let page = parse(&[("scenario", "figure-8")]);
-        assert!(page.run.is_some() && page.options.scenario.is_none());
+        assert!(page.run.is_some() && page.content == Content::Cluster);
         let embed = parse(&[("scenario", "figure-8"), ("embed", "1"), ("at", "0.5")]);
-        assert!(embed.run.is_none() && embed.options.scenario == Some("figure-8"));
+        assert!(embed.run.is_none() && embed.content == Content::Scenario("figure-8".to_owned()));
         assert_eq!(parse(&[("scenario", "figure-9")]).errors.len(), 1);
     }
 }

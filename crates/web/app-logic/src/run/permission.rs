@@ -133,7 +133,7 @@ mod tests {
 
     #[test]
     fn allow_parameter_is_parsed() {
-        let parse = |text: &str| Setup::from_pairs([("allow".to_owned(), text.to_owned())]);
+        let parse = |text: &str| Setup::from_query(&format!("allow={text}"));
         let setup = parse("restart crash");
         assert_eq!(setup.options.allow_parameter().as_deref(), Some("crash+restart"));
         assert_eq!(parse("none").options.allowed, Some(Vec::new()));

@@ -2,8 +2,6 @@
 
 use protocol::OpenError;
 
-use crate::run::setup::{Setup, SetupError};
-
 /// The state of the connection between page and conductor.
 #[derive(Debug, Clone, PartialEq, Eq, Default, strum::IntoStaticStr)]
 #[strum(serialize_all = "kebab-case")]
@@ -29,11 +27,6 @@ pub enum Phase {
 }
 
 impl Phase {
-    /// The phase in which the page starts.
-    pub(super) fn initial(setup: &Setup) -> Self {
-        if setup.errors.iter().any(SetupError::is_fatal) { Self::BadUrl } else { Self::Booting }
-    }
-
     /// Whether the page cannot open a cluster until the user intervenes.
     #[must_use]
     pub const fn is_blocked(&self) -> bool {

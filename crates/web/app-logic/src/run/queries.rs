@@ -64,6 +64,8 @@ pub enum Purpose {
     Crash,
     /// To open a recording from a file.
     OpenRun,
+    /// To fetch a scenario file, which the lesson worker then parses.
+    File,
     /// To fast-forward through a script.
     Script,
     /// To create a share link for the displayed time.

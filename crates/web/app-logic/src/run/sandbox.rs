@@ -23,6 +23,11 @@ struct Home {
     resumes: bool,
 }
 
+/// Whether the URL with this query names a lesson, a challenge or a copy.
+pub fn opens_sandbox(query: &str) -> bool {
+    Session::new(Setup::from_query(query)).is_away()
+}
+
 impl Session {
     /// Whether there is a way back to the user's own cluster. An embed has only its one run.
     pub const fn is_away(&self) -> bool {

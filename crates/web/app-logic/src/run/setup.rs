@@ -5,24 +5,34 @@ mod query;
 use i18n::Lang;
 pub use protocol::scenario::default_settings;
 use protocol::{
-    ClusterName, InvalidClusterName, NEW_CLUSTER, OtherRun,
+    ClusterName, NEW_CLUSTER,
     link::{LinkError, decode_fragment},
 };
 use types::settings::{SettingError, SettingSpec, Settings, TABLE};
 
 use crate::{
     run::{
-        SharedView,
-        options::{self, Options},
+        Content, NamedRun, SharedView,
+        content::parse_lesson,
+        options::{self, Options, lookup_by_name},
         theme::Theme,
-        url::{is_custom_file, url_param},
+        url::url_param,
     },
     text::format::truncate,
 };
 
-/// The parsed URL parameters.
+/// The parsed URL.
+///
+/// What it asks to open never changes; `opening` tracks the progress. Only the cluster's name,
+/// settings and disks, the permissions and the appearance follow the page, for the URLs that it
+/// builds.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Setup {
+    pub content: Content,
+    /// What a full page plays on top of its cluster.
+    pub run: Option<NamedRun>,
+    /// The reader's goal, written as scenario conditions.
+    pub(crate) goal: Option<String>,
     /// The cluster to open.
     pub cluster: ClusterName,
     /// The cluster named in the URL. An embed opens its own cluster, with a name derived from this
@@ -35,42 +45,19 @@ pub struct Setup {
     /// Whether the page is embedded in another one. An embed has a reduced layout and its own
     /// cluster.
     pub embed: bool,
-    /// The content and initial state of an embed.
+    /// How the content is shown, and its initial state.
     pub options: Options,
     /// Whether the cluster is simulated, if the URL specifies it.
     pub simulated: Option<bool>,
     /// Whether the URL asks for a new cluster. If the name is already taken, the page asks the user
     /// what to do.
     pub is_new: bool,
-    /// Whether the page takes the cluster over from another tab. Set by the link that opens an
-    /// embed in its own tab.
-    pub take_over: bool,
     /// Whether test hooks are enabled.
     pub hooks: bool,
     /// The language, if the URL specifies it.
     pub lang: Option<Lang>,
     /// The theme, if the URL specifies it.
     pub theme: Option<Theme>,
-    /// Whether to show the guide, if the URL specifies it.
-    pub welcome: Option<bool>,
-    /// The scenario or recording to open.
-    pub run: Option<OtherRun>,
-    /// What to select in the run of a share link. Cleared once the run opens.
-    pub shared_view: SharedView,
-    /// The id or URL of the lesson to open.
-    pub lesson: Option<String>,
-    /// The step of the lesson , counted from 0.
-    pub step: usize,
-    /// The learning path that the lesson belongs to, counted from 0.
-    pub path: Option<usize>,
-    /// The name of the course test to play. Cleared once it starts.
-    pub test: Option<String>,
-    /// If set, the symptom finder opens with this text.
-    pub symptom: Option<String>,
-    /// The name of the injected bug to demonstrate. Cleared once its run opens.
-    pub bug: Option<String>,
-    /// Whether to show the submission checker, which runs no cluster.
-    pub submissions: bool,
     /// Errors found in the URL.
     pub errors: Vec<SetupError>,
 }
@@ -125,26 +112,22 @@ impl SetupError {
     }
 }
 
-impl Default for Setup {
-    fn default() -> Self {
-        Self::from_pairs([])
-    }
-}
-
+/// The values of the parameter `disks`, and whether they mean simulated ones.
+const DISKS: [(&str, bool); 2] = [("real", false), ("simulated", true)];
 /// The cluster to open if the URL names none.
 pub const DEFAULT_CLUSTER: &str = "default";
 /// Parameters that are neither settings nor embed options.
 const PAGE_PARAMETERS: [&str; 8] =
     ["bug", "cluster", "embed", "hooks", "new", "take_over", "test", "welcome"];
 
-/// What the error for an invalid `bug` parameter suggests.
-const BUG_EXAMPLE: &str = "commit_quorum_too_small, …";
-
-impl Setup {
-    /// The setup of a URL without parameters.
-    fn without_parameters() -> Self {
+/// The setup of a URL without parameters.
+impl Default for Setup {
+    fn default() -> Self {
         let named = known_name(DEFAULT_CLUSTER);
         Self {
+            content: Content::Cluster,
+            run: None,
+            goal: None,
             cluster: named.clone(),
             named,
             settings: default_settings(),
@@ -153,103 +136,80 @@ impl Setup {
             options: Options::default(),
             simulated: None,
             is_new: false,
-            take_over: false,
             hooks: false,
             lang: None,
             theme: None,
-            welcome: None,
-            run: None,
-            shared_view: SharedView::default(),
-            lesson: None,
-            step: 0,
-            path: None,
-            test: None,
-            symptom: None,
-            bug: None,
-            submissions: false,
             errors: Vec::new(),
         }
     }
+}
 
+impl Setup {
     /// Parses the query of a URL, with or without its `?`.
     pub fn from_query(query: &str) -> Self {
-        Self::from_pairs(query::parse(query))
+        Self::from_url(query, "")
     }
 
-    /// Takes the run from the URL's fragment, if it is that of a share link.
-    pub fn read_fragment(&mut self, fragment: &str) {
-        match decode_fragment(fragment) {
-            Some(Ok(run)) => {
-                self.run = Some(OtherRun::Recording(run));
-                self.shared_view = SharedView::parse(fragment);
-            }
-            Some(Err(error)) => {
-                // The goal is about that run.
-                self.options.goal = None;
-                self.errors.push(SetupError::Link(error));
-            }
-            None => {}
-        }
-    }
-
-    /// Parses the URL's query parameters.
-    pub fn from_pairs(pairs: impl IntoIterator<Item = (String, String)>) -> Self {
-        let mut setup = Self::without_parameters();
+    /// Parses the query of a URL, and its fragment if that is a share link's.
+    pub fn from_url(query: &str, fragment: &str) -> Self {
+        let mut setup = Self::default();
         let mut settings = setup.settings;
         let mut names = Vec::new();
-        for (name, text) in pairs {
+        for (name, text) in query::parse(query) {
             names.push(name.clone());
             match name.as_str() {
                 "" => {}
-                "cluster" => match parse_cluster_name(&text) {
+                "cluster" => match ClusterName::try_from(text) {
                     Ok(cluster) => setup.named = cluster,
                     Err(error) => setup.errors.push(SetupError::Cluster(error.text)),
                 },
                 "embed" => setup.embed = setup.parse_flag(&name, &text),
-                "disks" => {
-                    setup.simulated = setup.parse(&name, &text, parse_disks, "real, simulated");
-                }
+                "disks" => setup.simulated = setup.pick(&name, &text, &DISKS),
                 "lesson" => {
-                    setup.lesson = setup.parse(&name, &text, parse_lesson_id, "majority-quorum, …");
+                    let lesson = setup.parse(&name, &text, parse_lesson, "majority-quorum, …");
+                    setup.content = lesson.unwrap_or(Content::Cluster);
                 }
-                "step" => {
-                    setup.step = setup.parse(&name, &text, parse_position, "1, 2, …").unwrap_or(0);
-                }
-                "path" => setup.path = setup.parse(&name, &text, parse_position, "1, 2, …"),
-                "test" => setup.test = Some(truncate(&text, 80)),
-                "bug" => setup.bug = setup.parse(&name, &text, parse_bug_name, BUG_EXAMPLE),
-                "view" if text == "submissions" => setup.submissions = true,
+                "view" if text == "submissions" => setup.content = Content::Submissions,
                 "new" => setup.is_new = setup.parse_flag(&name, &text),
-                "take_over" => setup.take_over = setup.parse_flag(&name, &text),
-                "welcome" => setup.welcome = Some(setup.parse_flag(&name, &text)),
+                "take_over" => setup.options.take_over = setup.parse_flag(&name, &text),
+                "welcome" => setup.options.welcome = Some(setup.parse_flag(&name, &text)),
                 "hooks" => setup.hooks = setup.parse_flag(&name, &text),
                 // Course systems pass on their own language, which the page may not have.
                 "lang" => setup.lang = Lang::from_tag(&text).or(setup.lang),
-                _ if setup.parse_option(&name, &text) => {}
+                _ if setup.parse_run(&name, &text) || setup.parse_option(&name, &text) => {}
                 _ => setup.parse_setting(&mut settings, &name, &text),
             }
         }
+        let link = decode_fragment(fragment).transpose().unwrap_or_else(|error| {
+            // The goal is about that run.
+            setup.goal = None;
+            setup.errors.push(SetupError::Link(error));
+            None
+        });
+        if link.is_some() {
+            setup.options.view = SharedView::parse(fragment);
+        }
+        setup.select_content(link);
         setup.validate_embed_parameters(&names);
-        setup.play_scenario_as_recording();
-        setup.isolate_prepared_content();
         match settings.validate() {
             Ok(settings) => setup.settings = settings,
             Err(error) => setup.errors.push(SetupError::Setting(error)),
         }
-        setup.cluster = setup.resolve_cluster(&setup.named, setup.settings);
+        setup.cluster = setup.resolve_cluster();
         setup
     }
 
-    /// Maps the cluster name in the URL to the cluster to open. Embeds use a derived name.
-    fn resolve_cluster(&self, cluster: &ClusterName, settings: Settings) -> ClusterName {
+    /// The cluster to open. An embed's name includes a hash of the settings, so that it does not
+    /// collide with the clusters of full pages or of embeds with other settings.
+    fn resolve_cluster(&self) -> ClusterName {
         // The conductor generates `embed-2` and so on. Any other name may be a user's cluster.
-        let is_chosen = cluster.as_str().split_once('-').is_some_and(|(prefix, number)| {
+        let is_chosen = self.named.as_str().split_once('-').is_some_and(|(prefix, number)| {
             prefix == EMBED_PREFIX && number.parse::<u32>().is_ok()
         });
         if self.embed && !is_chosen {
-            embed_cluster_name(cluster.as_str(), settings)
+            hashed_name(EMBED_PREFIX, &url(self.named.as_str(), self.settings))
         } else {
-            cluster.clone()
+            self.named.clone()
         }
     }
 
@@ -259,53 +219,14 @@ impl Setup {
         known_name(if self.embed { EMBED_PREFIX } else { "cluster" })
     }
 
-    /// Makes a full page play the URL's scenario as a recording, so that its own cluster is
-    /// unaffected. Does nothing in an embed, which runs the scenario live.
-    fn play_scenario_as_recording(&mut self) {
-        if !self.embed {
-            let scenario = self.options.scenario.take();
-            self.run = scenario.map(|scenario| OtherRun::BuiltIn(scenario.to_owned()));
-        }
-    }
-
-    /// Keeps a scenario, a lesson file or a challenge off real disks, whatever the URL asks for.
-    /// Each of them resets its cluster without asking.
-    fn isolate_prepared_content(&mut self) {
-        let options = &self.options;
-        let has_script = options.scenario.is_some() || options.file.is_some();
-        let is_challenge = options.goal.is_some() && !self.embed;
-        if self.is_scenario_live() && (has_script || is_challenge) && !self.is_simulated() {
-            self.simulated = Some(true);
-        }
-    }
-
-    /// Whether the whole cluster runs in one worker with in-memory disks. This applies to lessons,
-    /// copies, and embeds that do not request real disks.
+    /// Whether the whole cluster runs in one worker with in-memory disks. Prepared content resets
+    /// its cluster without asking, so it gets no real disks, whatever the URL asks for.
     #[must_use]
     pub fn is_simulated(&self) -> bool {
-        self.lesson.is_some() || self.cluster.is_copy() || self.simulated.unwrap_or(self.embed)
-    }
-
-    /// Whether the live cluster resumes from the recording in the URL instead of playing it back.
-    /// Only embeds do this, because they have no other cluster to return to.
-    #[must_use]
-    pub fn continues_recording(&self) -> bool {
-        let is_recorded = matches!(self.run, Some(OtherRun::Recording(_)));
-        let is_named = is_recorded || self.options.recording.is_some();
-        self.embed && self.lesson.is_none() && is_named
-    }
-
-    /// The role that the conductor's web worker starts in: `continued`, `simulated` or
-    /// `conductor`.
-    #[must_use]
-    pub fn worker_role(&self) -> &'static str {
-        let is_copy = self.cluster.is_copy() && self.lesson.is_none();
-        // The replay worker's program can be the conductor too, which saves a figure one download.
-        let is_figure = self.plays_figures() && self.options.scenario.is_some();
-        match (self.continues_recording() || is_copy || is_figure, self.is_simulated()) {
-            (true, _) => "continued",
-            (false, true) => "simulated",
-            (false, false) => "conductor",
+        match self.content {
+            Content::Copy | Content::Lesson(_) | Content::Scenario(_) | Content::File(_) => true,
+            Content::Challenge(ref file) if file.is_some() || self.goal.is_some() => true,
+            _ => self.simulated.unwrap_or(self.embed),
         }
     }
 
@@ -341,7 +262,7 @@ impl Setup {
         name: &str,
         text: &str,
         parse: impl Fn(&str) -> Option<T>,
-        choices: &'static str,
+        choices: &str,
     ) -> Option<T> {
         let value = parse(text);
         if value.is_none() {
@@ -352,13 +273,14 @@ impl Setup {
         value
     }
 
+    /// Parses a parameter whose value is one of the names in `all`.
+    pub(super) fn pick<T: Copy>(&mut self, name: &str, text: &str, all: &[(&str, T)]) -> Option<T> {
+        let choices: Vec<_> = all.iter().map(|(choice, _)| *choice).collect();
+        self.parse(name, text, |text| lookup_by_name(all, text), &choices.join(", "))
+    }
+
     pub(crate) fn parse_flag(&mut self, name: &str, text: &str) -> bool {
-        let parse = |text: &str| match text {
-            "0" => Some(false),
-            "1" => Some(true),
-            _ => None,
-        };
-        self.parse(name, text, parse, "0, 1").unwrap_or(false)
+        self.pick(name, text, &[("0", false), ("1", true)]).unwrap_or(false)
     }
 
     /// The URL that opens `cluster` with `settings` and keeps the page's other options, such as the
@@ -370,7 +292,7 @@ impl Setup {
         let show = self.options.show_parameter();
         let parameters = [
             ("embed", self.embed.then_some("1")),
-            ("disks", self.simulated.map(disks_value)),
+            ("disks", self.simulated.map(|is_simulated| DISKS[usize::from(is_simulated)].0)),
             ("lang", self.lang.map(Lang::tag)),
             ("theme", self.theme.map(Theme::name)),
             ("hooks", self.hooks.then_some("1")),
@@ -389,21 +311,8 @@ impl Setup {
     /// they use a separate one.
     #[must_use]
     pub fn lesson_url(&self, lesson: Option<&str>) -> String {
-        match lesson {
-            Some(_) => self.lesson_cluster_url() + &url_param("lesson", lesson),
-            None => self.url_with_default_settings(DEFAULT_CLUSTER),
-        }
-    }
-
-    /// The URL of the lesson cluster, with no lesson open.
-    #[must_use]
-    pub fn lesson_cluster_url(&self) -> String {
-        self.url_with_default_settings("lesson")
-    }
-
-    fn url_with_default_settings(&self, name: &str) -> String {
-        let cluster = parse_cluster_name(name).unwrap_or_else(|_| self.named.clone());
-        self.without_challenge().url(&cluster, default_settings())
+        let cluster = known_name(if lesson.is_some() { "lesson" } else { DEFAULT_CLUSTER });
+        self.without_challenge().url(&cluster, default_settings()) + &url_param("lesson", lesson)
     }
 
     /// The settings in the URL that differ from `in_force`, with their values from the URL.
@@ -429,28 +338,7 @@ impl Setup {
         let text = url(self.named.as_str(), self.settings);
         let text = text.trim_start_matches("?cluster=");
         let name = text.replace(|ch: char| !ch.is_ascii_alphanumeric(), "-");
-        parse_cluster_name(&name).unwrap_or_else(|_| hashed_name("cluster", text))
-    }
-
-    /// Switches to a cluster in memory if the URL opens another run, such as a share link, so that
-    /// the saved cluster can stay open in another tab. Returns whether it has switched.
-    pub fn give_up_saved_cluster(&mut self) -> bool {
-        let options = &self.options;
-        let plays_file = options.file.is_some() && !self.is_scenario_live();
-        let opens_other_run = self.run.is_some()
-            || plays_file
-            || options.recording.is_some()
-            || self.test.is_some()
-            || self.bug.is_some();
-        let is_saved = !self.is_simulated() || self.cluster.is_copy();
-        if !opens_other_run || !is_saved {
-            return false;
-        }
-        self.simulated = Some(true);
-        if self.cluster.is_copy() {
-            self.cluster = Self::default().cluster;
-        }
-        true
+        ClusterName::try_from(name).unwrap_or_else(|_| hashed_name("cluster", text))
     }
 
     /// Switches an embed to the next numbered cluster name, for use when the current cluster is
@@ -465,49 +353,12 @@ impl Setup {
             None => (name, 1),
         };
         let next: u32 = slot + 1;
-        let found = ClusterName::try_from(format!("{stem}-at-{next}")).ok();
-        match found.filter(|_| next <= MAX_EMBED_SLOTS) {
-            Some(cluster) => {
-                self.cluster = cluster;
-                true
-            }
-            None => false,
+        match ClusterName::try_from(format!("{stem}-at-{next}")) {
+            Ok(cluster) if next <= MAX_EMBED_SLOTS => self.cluster = cluster,
+            _ => return false,
         }
+        true
     }
-}
-
-/// Converts a number that counts from 1 to an index.
-fn parse_position(text: &str) -> Option<usize> {
-    text.parse::<usize>().ok()?.checked_sub(1)
-}
-
-/// Parses the `disks` parameter: `true` for simulated, `None` for an unknown value.
-fn parse_disks(text: &str) -> Option<bool> {
-    match text {
-        "simulated" => Some(true),
-        "real" => Some(false),
-        _ => None,
-    }
-}
-
-/// The value of the parameter `disks`.
-const fn disks_value(is_simulated: bool) -> &'static str {
-    if is_simulated { "simulated" } else { "real" }
-}
-
-/// Accepts a lesson URL or a lesson id. Ids are restricted to lowercase letters and hyphens,
-/// because they become part of a URL.
-fn parse_lesson_id(text: &str) -> Option<String> {
-    let is_plain = |ch: char| ch.is_ascii_lowercase() || ch == '-';
-    let is_id = !text.is_empty() && text.chars().all(is_plain);
-    (is_id || is_custom_file(text)).then(|| text.to_owned())
-}
-
-/// Checks the syntax of a bug name. The symptom finder reports unknown names.
-fn parse_bug_name(text: &str) -> Option<String> {
-    let is_plain = |ch: char| ch.is_ascii_lowercase() || ch == '_';
-    let is_name = !text.is_empty() && text.chars().all(is_plain);
-    is_name.then(|| text.to_owned())
 }
 
 /// Maximum number of embeds with the same URL that can be open at once.
@@ -515,12 +366,6 @@ const MAX_EMBED_SLOTS: u32 = 16;
 
 /// The name prefix of embed clusters.
 const EMBED_PREFIX: &str = "embed";
-
-/// The cluster name for an embed. It includes a hash of the settings, so that it does not collide
-/// with the clusters of full pages or of embeds with other settings.
-fn embed_cluster_name(cluster: &str, settings: Settings) -> ClusterName {
-    hashed_name(EMBED_PREFIX, &url(cluster, settings))
-}
 
 /// Builds a cluster name from `stem` and the hash of `text`.
 fn hashed_name(stem: &str, text: &str) -> ClusterName {
@@ -559,11 +404,7 @@ pub fn placeholder_cluster_name() -> ClusterName {
 
 /// A cluster name that the page itself has chosen, and that is therefore valid.
 pub(crate) fn known_name(text: &str) -> ClusterName {
-    parse_cluster_name(text).unwrap_or_else(|error| panic!("{error}"))
-}
-
-pub(crate) fn parse_cluster_name(text: &str) -> Result<ClusterName, InvalidClusterName> {
-    ClusterName::try_from(text.to_owned())
+    ClusterName::try_from(text.to_owned()).unwrap_or_else(|error| panic!("{error}"))
 }
 
 /// Changes one setting without validating it against the others.

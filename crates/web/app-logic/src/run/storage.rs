@@ -2,7 +2,7 @@
 
 use protocol::{ClusterName, DiskKind, Notice, StorageUse};
 
-use crate::run::{Session, notices::PageNotice};
+use crate::run::{Origin, Session, notices::PageNotice, opening::Resumed};
 
 /// Where the cluster is stored.
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -24,7 +24,7 @@ impl Session {
     pub fn is_cluster_persisted(&self) -> bool {
         match self.storage.disks {
             Some(DiskKind::Memory { .. }) => false,
-            _ if self.setup.cluster.is_copy() => !self.is_unsaved_copy(),
+            _ if self.origin == Origin::Copy => !self.is_unsaved_copy(),
             _ => !self.setup.is_simulated(),
         }
     }
@@ -34,14 +34,14 @@ impl Session {
         [self, self.home_or_self()].into_iter().any(|session| {
             let newest = session.live.newest.as_ref();
             let has_acted = newest.is_some_and(|frame| frame.latest_action.is_some());
-            let is_restored = session.setup.lesson.is_some() || session.is_challenge();
+            let is_restored = session.origin.lesson().is_some() || session.is_challenge();
             has_acted && !is_restored && !session.is_cluster_persisted()
         })
     }
 
     /// Whether the displayed cluster is a copy that could not be saved. Leaving deletes it.
     pub(crate) const fn is_unsaved_copy(&self) -> bool {
-        self.startup.unsaved_copy.is_some()
+        matches!(self.resumed, Some(Resumed::UnsavedCopy(_)))
     }
 
     /// Whether the browser should ask before it leaves the page, because the user's cluster should

@@ -11,10 +11,11 @@ use crate::{
     Effect,
     features::settings::appearance::{Lang, Theme},
     run::{
-        Phase, Session,
+        Content, Origin, Phase, Session,
+        content::CHALLENGE_CLUSTER,
         notices::PageNotice,
         options::Options,
-        setup::{Setup, SetupError, default_settings, parse_cluster_name},
+        setup::{Setup, SetupError, default_settings, known_name},
     },
 };
 
@@ -26,12 +27,15 @@ impl Session {
         if setup.embed {
             return;
         }
-        let url = match &setup.options.file {
-            _ if setup.lesson.is_some() => {
-                setup.url(&setup.named, setup.settings) + &self.lesson_parameters()
+        let cluster = setup.url(&setup.named, setup.settings);
+        let url = match (&setup.content, &self.origin) {
+            (_, Origin::Lesson { id, step }) => {
+                cluster + &url_param("lesson", Some(id)) + &setup.lesson_position(*step)
             }
-            Some(file) if self.startup.file.is_some() => setup.challenge_url(file),
-            _ => setup.url(&setup.named, setup.settings),
+            (Content::Challenge(Some(file)), Origin::Script(_)) => {
+                setup.challenge_url(file, self.goal.as_deref())
+            }
+            _ => cluster,
         };
         self.effects.push(Effect::ReplaceUrl(url));
     }
@@ -54,16 +58,6 @@ impl Session {
             (setup.lang, setup.theme) = named;
             self.update_url();
         }
-    }
-
-    /// The URL parameters that open the lesson at its current step.
-    #[must_use]
-    pub fn lesson_parameters(&self) -> String {
-        let step = self.setup.step;
-        let step = (step > 0).then(|| step.saturating_add(1).to_string());
-        url_param("lesson", self.setup.lesson.as_deref())
-            + &url_param("step", step.as_deref())
-            + &path_parameter(self.setup.path)
     }
 
     /// Writes the name that the conductor chose for a new cluster to the URL, so that a reload
@@ -97,11 +91,11 @@ impl Session {
 
     /// Shows an error if the region named in the URL does not exist in the cluster.
     pub(crate) fn validate_url_region(&mut self, frame: &Frame) {
-        let is_known = self.startup.is_ready && !frame.regions.is_empty();
-        let requested = self.setup.options.region.filter(|_| is_known);
+        let is_known = self.opening.is_ready() && !frame.regions.is_empty();
+        let requested = self.deferred.region.filter(|_| is_known);
         let regions: Vec<RegionId> = frame.regions.iter().map(|entry| entry.region.id).collect();
         if let Some(region) = requested.filter(|region| !regions.contains(region)) {
-            self.setup.options.region = None;
+            self.deferred.region = None;
             let choices: Vec<String> = regions.iter().map(|id| id.get().to_string()).collect();
             self.report_invalid_parameter("region", region.get(), choices.join(", "));
         }
@@ -126,9 +120,6 @@ impl Session {
 /// Placeholder URL for the file that the user last dropped or selected.
 pub const LOCAL_FILE_URL: &str = "own";
 
-/// The name of the cluster that a full page uses for challenges.
-const CHALLENGE_CLUSTER: &str = "challenge";
-
 /// Whether a parameter value refers to a custom file rather than a built-in scenario or lesson.
 #[must_use]
 pub fn is_custom_file(text: &str) -> bool {
@@ -151,15 +142,22 @@ pub(crate) fn url_param(name: &str, value: Option<&str>) -> String {
     text
 }
 
-fn path_parameter(path: Option<usize>) -> String {
-    url_param("path", path.map(|path| path.saturating_add(1).to_string()).as_deref())
+/// Formats an index as a parameter that counts from 1.
+fn position_parameter(name: &str, index: Option<usize>) -> String {
+    url_param(name, index.map(|index| index.saturating_add(1).to_string()).as_deref())
 }
 
 impl Setup {
     /// The URL of a lesson as part of the learning path with the 0-based index `path`.
     #[must_use]
     pub fn lesson_url_on_path(&self, lesson: &str, path: Option<usize>) -> String {
-        self.lesson_url(Some(lesson)) + &path_parameter(path)
+        self.lesson_url(Some(lesson)) + &position_parameter("path", path)
+    }
+
+    /// The parameters that open a lesson at `step`, on the URL's learning path.
+    pub(crate) fn lesson_position(&self, step: usize) -> String {
+        position_parameter("step", Some(step).filter(|step| *step > 0))
+            + &position_parameter("path", self.options.path)
     }
 
     /// The URL of *Run your own Raft*. That page reads the saved language and theme itself, so only
@@ -171,31 +169,12 @@ impl Setup {
         format!("lab/{}", parameters.replacen('&', "?", 1))
     }
 
-    /// Whether the URL's scenario initializes the page's own cluster. Otherwise it is played as a
-    /// recording and the cluster is unchanged.
+    /// The URL that opens the challenge in `file`. A `goal` replaces that of the file.
     #[must_use]
-    pub fn is_scenario_live(&self) -> bool {
-        self.embed || self.named.as_str() == CHALLENGE_CLUSTER
-    }
-
-    /// Whether the URL names a lesson, a challenge or a copy instead of a cluster of the user.
-    pub fn is_sandbox(&self) -> bool {
-        !self.embed && (self.lesson.is_some() || self.is_scenario_live() || self.cluster.is_copy())
-    }
-
-    /// Whether the user may continue in a copy, which has neither the text of a lesson nor the goal
-    /// of a challenge.
-    pub const fn allows_copy(&self) -> bool {
-        self.lesson.is_none() && self.options.goal.is_none()
-    }
-
-    /// The URL that opens the challenge in `file`.
-    #[must_use]
-    pub fn challenge_url(&self, file: &str) -> String {
+    pub fn challenge_url(&self, file: &str, goal: Option<&str>) -> String {
         let setup = Self { simulated: Some(true), ..self.clone() };
-        let cluster = parse_cluster_name(CHALLENGE_CLUSTER).unwrap_or_else(|_| self.named.clone());
-        let goal = url_param("goal", self.options.goal.as_deref());
-        setup.url(&cluster, default_settings()) + &url_param("scenario", Some(file)) + &goal
+        let url = setup.url(&known_name(CHALLENGE_CLUSTER), default_settings());
+        url + &url_param("scenario", Some(file)) + &url_param("goal", goal)
     }
 
     /// Returns a copy of this setup without the options that belong to a challenge.

@@ -1,6 +1,10 @@
 //! Performs the effects that the model's update function returns.
 
-use app_logic::{Effect, Event, Model, features::embed::host, run::setup::Setup};
+use app_logic::{
+    Effect, Event, Model,
+    features::embed::host,
+    run::{NamedRun, opens_sandbox, setup::Setup},
+};
 use gloo_timers::future::TimeoutFuture;
 use protocol::FetchError;
 use ui::{browser, files::download_bytes};
@@ -110,8 +114,8 @@ async fn fetch_recording(url: String) -> Input {
 /// Adds a history entry for entering or leaving a sandbox, unless the browser's Back button has
 /// already left it. An entry that only led to the sandbox, such as a file's URL, is replaced.
 fn push_url(url: &str) {
-    let current = Setup::from_query(&browser::window().location().search().unwrap_or_default());
-    let has_left = !current.is_sandbox() && !Setup::from_query(url).is_sandbox();
-    let is_redirect = !current.is_sandbox() && current.options.file.is_some();
-    if has_left || is_redirect { browser::replace_url(url) } else { browser::push_url(url) }
+    let current = browser::window().location().search().unwrap_or_default();
+    let is_redirect = matches!(Setup::from_query(&current).run, Some(NamedRun::File(_)));
+    let adds_entry = opens_sandbox(&current) || opens_sandbox(url) && !is_redirect;
+    if adds_entry { browser::push_url(url) } else { browser::replace_url(url) }
 }

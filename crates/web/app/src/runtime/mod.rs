@@ -13,7 +13,11 @@ pub mod test_hooks;
 mod view_state;
 pub mod worker;
 
-use app_logic::{Effect, Event, Msg, features::playback::PlayerMsg, run::setup::Setup};
+use app_logic::{
+    Effect, Event, Msg,
+    features::playback::PlayerMsg,
+    run::{Displayed, opens_sandbox, setup::Setup},
+};
 use futures_channel::mpsc;
 use futures_util::StreamExt;
 use gloo_events::{EventListener, EventListenerOptions};
@@ -121,7 +125,7 @@ impl Runtime {
             // A lesson resets its cluster, so it must never reach another one, or a saved one.
             Input::ToLessonConductor(_)
                 if !self.conductor.is_simulated()
-                    || self.shared.read(|model| model.session.setup.lesson.is_none()) => {}
+                    || self.shared.read(|model| model.session.origin.lesson().is_none()) => {}
             Input::HistoryChanged => self.on_history_change(),
             Input::ToConductor(bytes) | Input::ToLessonConductor(bytes) => {
                 self.conductor.send_bytes(&bytes);
@@ -169,12 +173,12 @@ impl Runtime {
     /// so a reload shows it. The user's cluster is still in memory.
     fn on_history_change(&mut self) {
         let url = browser::window().location().search().unwrap_or_default();
-        let setup = Setup::from_query(&url);
-        let is_sandbox = self.shared.read(|model| model.session.setup.is_sandbox());
-        if is_sandbox && self.parked.as_ref().is_some_and(|parked| parked.cluster == setup.cluster)
-        {
+        let cluster = Setup::from_query(&url).cluster;
+        let is_in_sandbox =
+            self.shared.read(|model| matches!(model.session.displayed(), Displayed::Sandbox(_)));
+        if is_in_sandbox && self.parked.as_ref().is_some_and(|parked| parked.cluster == cluster) {
             self.on_event(Event::Msg(PlayerMsg::GoHome.into()));
-        } else if is_sandbox || setup.is_sandbox() {
+        } else if is_in_sandbox || opens_sandbox(&url) {
             self.perform_all(vec![Effect::Reload]);
         }
     }

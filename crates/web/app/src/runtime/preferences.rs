@@ -48,7 +48,8 @@ pub fn initial_model() -> Model {
     let lang = setup.lang.unwrap_or_else(storage::preferred_language);
     let is_embed = setup.embed;
     // Tests see the guide only if they ask for it.
-    let shows_guide = setup.welcome.unwrap_or_else(|| !setup.hooks && GUIDE.load_flag(true));
+    let shows_guide =
+        setup.options.welcome.unwrap_or_else(|| !setup.hooks && GUIDE.load_flag(true));
 
     let appearance = Appearance { theme, lang, letters: LETTER_SHORTCUTS.load_flag(true) };
     let mut model = Model::new(setup, Preferences { appearance, shows_guide });
@@ -60,7 +61,5 @@ pub fn initial_model() -> Model {
 
 fn parse_url() -> Setup {
     let location = browser::window().location();
-    let mut setup = Setup::from_query(&location.search().unwrap_or_default());
-    setup.read_fragment(&location.hash().unwrap_or_default());
-    setup
+    Setup::from_url(&location.search().unwrap_or_default(), &location.hash().unwrap_or_default())
 }

@@ -138,6 +138,14 @@ pub fn run_job(
         ReplayJob::Follow => |_| {},
         _ => on_progress,
     });
+    if let ReplayJob::Follow
+    | ReplayJob::Steps { is_live: true, .. }
+    | ReplayJob::Share { is_live: true }
+    | ReplayJob::Figure { is_live: true }
+    | ReplayJob::OnRealDisks { is_live: true, .. } = job
+    {
+        seek(playback, Goal::End)?;
+    }
     Ok(match *job {
         ReplayJob::Replay(moment) => {
             seek(playback, moment_to_seek_goal(moment))?;
@@ -149,30 +157,23 @@ pub fn run_job(
             seek(playback, to_seek_goal(to))?;
             ReplayResult::Frame(playback.frame(Some(region)).ok_or_else(no_position_error)?.into())
         }
-        ReplayJob::Steps { ref subject, region, is_live } => {
-            seek_to_end_if_live(playback, is_live)?;
+        ReplayJob::Steps { ref subject, region, .. } => {
             ReplayResult::Steps(playback.steps(subject, region).map_err(to_replay_error)?.into())
         }
         ReplayJob::CrashAt { point, ref subject, region } => {
             let branch = playback.crash_at(point, subject, region).map_err(to_replay_error)?;
             ReplayResult::Branch(branch.into())
         }
-        ReplayJob::Share { is_live } => {
-            seek_to_end_if_live(playback, is_live)?;
+        ReplayJob::Share { .. } => {
             let excerpt = playback.recording_up_to_position().ok_or_else(no_position_error)?;
             ReplayResult::Link(excerpt.encode_link())
         }
-        ReplayJob::Figure { is_live } => ReplayResult::Figure(figure::draft(playback, is_live)?),
+        ReplayJob::Figure { .. } => ReplayResult::Figure(figure::draft(playback)?),
         ReplayJob::Judge(ref task) => ReplayResult::Judgment(challenge::judge(playback, task)?),
         ReplayJob::Undo => ReplayResult::Link(challenge::undo(playback)?.encode_link()),
         // The caller saves the new cluster.
-        ReplayJob::OnRealDisks { is_live, .. } => {
-            seek_to_end_if_live(playback, is_live)?;
-            ReplayResult::Moved
-        }
-        ReplayJob::Copy { .. } => ReplayResult::Moved,
+        ReplayJob::OnRealDisks { .. } | ReplayJob::Copy { .. } => ReplayResult::Moved,
         ReplayJob::Follow => {
-            seek(playback, Goal::End)?;
             playback.discard_compared_hashes();
             ReplayResult::Moved
         }
@@ -212,14 +213,6 @@ const fn to_seek_goal(to: protocol::Goal) -> Goal {
 
 const fn moment_to_seek_goal(ReplayMoment { event, now }: ReplayMoment) -> Goal {
     Goal::Event { event, now }
-}
-
-/// Seeks to the end of the recording if the job targets the live state.
-fn seek_to_end_if_live(playback: &mut Playback<Server>, is_live: bool) -> Result<(), ReplayError> {
-    if is_live {
-        seek(playback, Goal::End)?;
-    }
-    Ok(())
 }
 
 fn seek(playback: &mut Playback<Server>, goal: Goal) -> Result<(), ReplayError> {

@@ -11,7 +11,7 @@ use crate::{
 };
 
 impl Caption {
-    /// Describes a violation, the current stage, or else the displayed frame.
+    /// Describes a violation, the current waypoint, or else the displayed frame.
     #[must_use]
     pub fn narrate(page: &Page) -> Self {
         let session = &page.session;
@@ -39,15 +39,15 @@ impl Caption {
             };
         }
         // A demo's captions would give away the answer to the quiz.
-        let stage = session.waypoint_text().filter(|_| !page.bugs.is_guessing(session));
+        let waypoint = session.waypoint_text().filter(|_| !page.bugs.is_guessing(session));
         // Until the first move, the latest action belongs to the challenge's hidden setup.
-        let is_unplayed = session.is_challenge() && session.startup.moves == 0;
+        let is_unplayed = session.is_challenge() && session.challenge.moves == 0;
         let mut caption = if is_unplayed && !session.shows_recording() {
             Self::of_status(frame)
         } else {
             Self::of_frame(frame, session.is_running())
         };
-        match stage {
+        match waypoint {
             Some(WaypointText::Step { title, note }) => return Self::new(title).details(note),
             Some(WaypointText::Authored { label, caption }) => {
                 return Self::authored(label.as_deref(), page.appearance.text(&caption));

@@ -74,44 +74,42 @@ pub enum ChallengeMsg {
 
 impl Attempt {
     pub(crate) fn update(&mut self, msg: ChallengeMsg, context: &Context, requests: &mut Requests) {
+        let session = context.session;
         match msg {
             ChallengeMsg::Hint => self.hints += 1,
-            ChallengeMsg::Replay if context.session.shows_recording() => {}
+            ChallengeMsg::Replay if session.shows_recording() => {}
             ChallengeMsg::Replay => {
                 requests.push(Request::Job(Purpose::Moves, ReplayJob::Share { is_live: true }));
             }
             ChallengeMsg::Recorded(recording) => {
-                if let Some(task) = context.session.challenge_task() {
+                if let Some(task) = session.challenge_task() {
                     requests.push(PlayerMsg::Open(OtherRun::WithoutBug { recording, task }));
                 }
             }
             // These are about a run that has been replaced.
-            ChallengeMsg::Observed(_) | ChallengeMsg::Judged(_)
-                if !context.session.startup.is_ready => {}
+            ChallengeMsg::Observed(_) | ChallengeMsg::Judged(_) if !session.opening.is_ready() => {}
             ChallengeMsg::Progress(met_conditions) => self.met_conditions = met_conditions,
-            ChallengeMsg::Observed(_) if context.session.challenge_task().is_some() => {
+            ChallengeMsg::Observed(_) if session.challenge_task().is_some() => {
                 self.seems_decided = true;
             }
             ChallengeMsg::Observed(GoalResult::Reached) => {
-                decide(ChallengeVerdict::Won(None), context.session, requests);
+                decide(ChallengeVerdict::Won(None), session, requests);
             }
-            ChallengeMsg::Observed(_) => {
-                decide(ChallengeVerdict::Missed, context.session, requests);
-            }
+            ChallengeMsg::Observed(_) => decide(ChallengeVerdict::Missed, session, requests),
             ChallengeMsg::Judged(judgment) => self.judgment = Some(judgment),
-            ChallengeMsg::JudgingFailed => self.failed_after = Some(context.session.startup.moves),
+            ChallengeMsg::JudgingFailed => self.failed_after = Some(session.challenge.moves),
             ChallengeMsg::Sync => {
-                let now = context.session.live.newest.as_ref().map(|frame| frame.now);
+                let now = session.live.newest.as_ref().map(|frame| frame.now);
                 if let Some(judgment) = self
                     .judgment
                     .take_if(|judged| Some(judged.at) <= now || judged.verdict.is_none())
                 {
                     self.met_conditions = judgment.met_conditions;
                     if let Some(verdict) = judgment.verdict {
-                        return decide(verdict, context.session, requests);
+                        return decide(verdict, session, requests);
                     }
                 }
-                self.request_judgment(context.session, requests);
+                self.request_judgment(session, requests);
             }
             ChallengeMsg::JobsCanceled => {
                 self.judged = None;
@@ -121,7 +119,7 @@ impl Attempt {
                 requests.push(PlayerMsg::GoLive);
                 requests.push(ShareMsg::CreateLink);
             }
-            ChallengeMsg::Undo if context.session.can_undo() => {
+            ChallengeMsg::Undo if session.can_undo() => {
                 requests.push(PlayerMsg::GoLive);
                 requests.push(Request::Job(Purpose::Undo, ReplayJob::Undo));
             }
@@ -138,11 +136,12 @@ impl Attempt {
         let Some(frame) = session.frame() else {
             return;
         };
-        if self.failed_after == Some(session.startup.moves) {
+        if self.failed_after == Some(session.challenge.moves) {
             return;
         }
-        let is_playing =
-            session.is_challenge() && session.startup.is_ready && session.startup.verdict.is_none();
+        let is_playing = session.is_challenge()
+            && session.opening.is_ready()
+            && session.challenge.verdict.is_none();
         let is_busy = self.judgment.is_some()
             || session.is_opening_run()
             || session.queries.is_pending(&Purpose::Judge);
@@ -196,7 +195,7 @@ pub const fn shows_challenge(page: &Page) -> bool {
 
 /// The URL of the built-in challenge `id`.
 pub fn challenge_url(setup: &Setup, id: &str) -> String {
-    setup.without_challenge().challenge_url(&file_address(id))
+    setup.without_challenge().challenge_url(&file_address(id), None)
 }
 
 #[cfg(test)]

@@ -23,9 +23,9 @@ fn page_with_challenge() -> Model {
     let mut running = frame(1_000);
     running.pace.running = true;
     let mut model = open_page(running);
-    model.session.startup.is_ready = true;
-    model.session.setup.options.goal = Some(GOAL.to_owned());
-    model.session.startup.file = Some(Rc::new(ScenarioFile {
+    model.session.opening = crate::run::Opening::Ready;
+    model.session.goal = Some(GOAL.to_owned());
+    model.session.file = Some(Rc::new(ScenarioFile {
         address: None,
         name: "two.toml".to_owned(),
         text: String::new(),
@@ -84,7 +84,7 @@ fn failed_judgment_is_not_repeated_until_next_move() {
     receive_frame(&mut model, frame(5_000_000));
     assert!(!model.session.queries.is_pending(&Purpose::Judge));
 
-    model.session.startup.moves += 1;
+    model.session.challenge.moves += 1;
     receive_frame(&mut model, frame(6_000_000));
     assert!(model.session.queries.is_pending(&Purpose::Judge));
 }
@@ -150,7 +150,7 @@ fn replay_shows_own_moves_without_bug() {
 #[test]
 fn goal_in_url_replaces_the_texts_about_the_files_goal() {
     let mut model = page_with_challenge();
-    model.session.setup.options.goal = Some("down(S1)".to_owned());
+    model.session.goal = Some("down(S1)".to_owned());
     let view = view(&model);
     assert_eq!((view.rule, view.explanation, view.hints_left), (None, None, 0));
     assert_eq!(

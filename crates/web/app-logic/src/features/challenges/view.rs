@@ -56,8 +56,8 @@ impl ChallengeView {
     /// Returns `None` if no challenge is open.
     pub fn new(page: &Page) -> Option<Self> {
         let Page { session, attempt, .. } = page;
-        let goal = session.setup.options.goal.as_ref()?;
-        let file = session.startup.file.as_deref();
+        let goal = session.goal.as_ref()?;
+        let file = session.file.as_deref();
         // The texts describe the file's goal, which the URL can replace.
         let texts = file
             .filter(|file| file.goal.as_ref() == Some(goal))
@@ -74,7 +74,7 @@ impl ChallengeView {
             Some(Source::WithoutBug(run)) => run.as_deref(),
             _ => None,
         };
-        let state = match (correct_run, session.startup.verdict) {
+        let state = match (correct_run, session.challenge.verdict) {
             (Some(run), _) => ChallengeState::Replaying {
                 is_harmless: run.passes_checks && !run.reaches_goal,
                 skipped_moves: run.skipped_moves,
@@ -104,7 +104,7 @@ impl ChallengeView {
                 .map(Text::untranslated)
                 .or_else(|| file?.caption.clone()),
             explanation: texts.and_then(|texts| texts.explanation.clone()),
-            can_replay: matches!(session.startup.verdict, Some(ChallengeVerdict::Won(Some(_)))),
+            can_replay: matches!(session.challenge.verdict, Some(ChallengeVerdict::Won(Some(_)))),
             state,
             milestones: milestones.collect(),
             hints: hints.iter().take(attempt.hints).cloned().collect(),

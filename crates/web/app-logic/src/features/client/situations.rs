@@ -2,10 +2,11 @@
 
 use frames::{OperationFrame, OperationState};
 use i18n::{Key, key, message};
+use protocol::OtherRun;
 use types::replica_read::{Consistency, ServedBy};
 
 use crate::{
-    run::Session,
+    run::{Origin, Session},
     text::{Arg, Message},
 };
 
@@ -63,12 +64,12 @@ pub fn operation_cost(session: &Session, operation: &OperationFrame) -> Option<M
 /// cluster would be reset to.
 #[must_use]
 pub fn reset_prompt_key(session: &Session) -> Key {
-    if session.setup.lesson.is_some() {
-        key!("confirm-reset-step")
-    } else if session.startup.script.is_some() || session.setup.continues_recording() {
-        key!("confirm-reset-scenario")
-    } else {
-        key!("confirm-reset")
+    match session.origin {
+        Origin::Lesson { .. } => key!("confirm-reset-step"),
+        Origin::Cluster | Origin::Copy | Origin::Figure(OtherRun::BuiltIn(_)) => {
+            key!("confirm-reset")
+        }
+        _ => key!("confirm-reset-scenario"),
     }
 }
 
@@ -138,8 +139,8 @@ mod tests {
     fn reset_prompt_mentions_scenario_in_challenge() {
         let mut model = open_page(frame(1_000));
         assert_eq!(reset_prompt_key(&model.session), "confirm-reset");
-        model.session.startup.script =
-            protocol::scenario::ScenarioScript::parse("before = ['campaign S1']");
+        let script = protocol::scenario::ScenarioScript::parse("before = ['campaign S1']");
+        model.session.origin = Origin::Script(script.expect("a valid script"));
         assert_eq!(reset_prompt_key(&model.session), "confirm-reset-scenario");
     }
 }

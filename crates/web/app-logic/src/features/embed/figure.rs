@@ -1,11 +1,11 @@
 //! What an embedded figure shows.
 
-use protocol::figure::Panel;
+use protocol::{OtherRun, figure::Panel};
 
 use crate::{
     Msg, Page, commands,
     features::{challenges::shows_challenge, checks, lessons::shows_lesson, side_panel::Tab},
-    run::{options::Part, setup::Setup},
+    run::{Content, Opening, Origin, options::Part, setup::Setup, url::url_param},
     text::decimals::decimals,
 };
 
@@ -39,16 +39,15 @@ impl Figure {
     #[must_use]
     pub fn new(page: &Page) -> Self {
         let options = &page.session.setup.options;
-        let startup = &page.session.startup;
         // Built-in figures are placed under the host page's own heading.
-        let is_built_in = options.scenario.is_some();
+        let is_built_in = matches!(page.session.origin, Origin::Figure(OtherRun::BuiltIn(_)));
         let linked_title = page.session.recording().and_then(|run| run.title.as_ref());
-        let title = startup.file.as_ref().map(|file| &file.title);
+        let title = page.session.file.as_ref().map(|file| &file.title);
         let title = title.or(linked_title.filter(|_| !is_built_in));
         let title = options.title.clone().or(title.map(|title| page.appearance.text(title).into()));
         let has_challenge = shows_challenge(page);
         let needs = |panel| {
-            let mut stages = startup.script.iter().flat_map(|script| &script.stages);
+            let mut stages = page.session.script().into_iter().flat_map(|script| &script.stages);
             let is_in_file = stages.any(|stage| stage.panel == Some(panel));
             options.parts.is_empty() && (is_in_file || page.session.needs_panel(panel))
         };
@@ -64,13 +63,15 @@ impl Figure {
             } else {
                 options.caption.clone().or(file_caption(page))
             },
-            is_loading: startup.is_loading_figure(),
+            is_loading: matches!(page.session.origin, Origin::Figure(_))
+                && page.session.resumed.is_none()
+                && matches!(page.session.opening, Opening::Connecting | Opening::LoadingFigure),
             has_stage: options.shows(Part::Stage) || options.shows(Part::Map),
             has_logs: options.shows(Part::Log) && !needs(Panel::Map) && !needs(Panel::Timeline),
             has_long_logs: stores.any(|store| store.entries.len() > MAX_LABELED_ENTRIES),
             has_data: options.shows(Part::Data) || needs(Panel::Data),
             has_timeline: options.shows(Part::Timeline) || needs(Panel::Timeline),
-            has_toolbar: options.shows(Part::Operations) || options.invites_action(),
+            has_toolbar: options.shows(Part::Operations) || page.session.invites_action(),
             has_lesson: shows_lesson(page),
             has_challenge,
             has_side_panel: has_challenge
@@ -94,11 +95,10 @@ impl Figure {
 
 /// The caption of a file that only prepares a cluster. It applies until the reader acts.
 fn file_caption(page: &Page) -> Option<String> {
-    let startup = &page.session.startup;
-    let [stage] = &startup.script.as_ref()?.stages[..] else {
+    let [stage] = &page.session.script()?.stages[..] else {
         return None;
     };
-    let applies = startup.moves == 0 && !stage.caption.is_empty();
+    let applies = page.session.challenge.moves == 0 && !stage.caption.is_empty();
     applies.then(|| page.appearance.text(&stage.caption).to_owned())
 }
 
@@ -123,20 +123,24 @@ impl FullPage {
     /// the figure's cluster, and starts a new one with the same settings and seed.
     #[must_use]
     pub fn new(page: &Page) -> Self {
-        let options = &page.session.setup.options;
-        if page.session.setup.continues_recording() {
-            return Self::Run { recording: options.recording.clone() };
-        }
-        let setup = Setup { embed: false, ..page.session.setup.clone() };
-        Self::Query(if let Some(file) = &options.file {
-            setup.challenge_url(file)
-        } else if let Some(scenario) = options.scenario {
-            let at = options.at.map(|at| format!("&at={}", decimals(at.get() as f64 / 1e6, 6)));
-            format!("?scenario={scenario}{}", at.unwrap_or_default())
-        } else if setup.lesson.is_some() {
-            setup.lesson_cluster_url() + &page.session.lesson_parameters()
-        } else {
-            setup.url(&setup.cluster, page.cluster().settings()) + "&take_over=1"
+        let session = &page.session;
+        let setup = Setup { embed: false, ..session.setup.clone() };
+        Self::Query(match (&setup.content, &session.origin) {
+            (_, Origin::Lesson { id, step }) => {
+                setup.lesson_url(Some(id)) + &setup.lesson_position(*step)
+            }
+            // The URL has no content, or that has failed to load.
+            (_, Origin::Cluster) => {
+                setup.url(&setup.cluster, page.cluster().settings()) + "&take_over=1"
+            }
+            (Content::Recording(url), _) => return Self::Run { recording: Some(url.clone()) },
+            (_, Origin::Recording(_)) => return Self::Run { recording: None },
+            (Content::File(url), _) => setup.challenge_url(url, session.goal.as_deref()),
+            (Content::Scenario(id), _) => {
+                let at = setup.options.at.map(|at| decimals(at.get() as f64 / 1e6, 6));
+                format!("?scenario={id}{}", url_param("at", at.as_deref()))
+            }
+            _ => return Self::Run { recording: None },
         })
     }
 }
@@ -171,7 +175,7 @@ mod tests {
         model.session.setup.options.allowed = Some(vec![Permission::Crash]);
         assert!(Figure::new(&model).has_toolbar);
         model.session.setup.options.allowed = None;
-        model.session.setup.options.goal = Some("leads(S3)".to_owned());
+        model.session.goal = Some("leads(S3)".to_owned());
         assert!(Figure::new(&model).has_toolbar);
     }
 
@@ -193,9 +197,7 @@ mod tests {
 
     #[test]
     fn link_opens_scenario_at_same_time() {
-        let mut model = Model::default();
-        model.session.setup.options.scenario = Some("figure-8");
-        model.session.setup.options.at = Some(types::time::VirtualTime::new(500_000));
+        let model = crate::testing::page_at_url("embed=1&scenario=figure-8&at=0.5");
         assert_eq!(FullPage::new(&model), FullPage::Query("?scenario=figure-8&at=0.5".to_owned()));
     }
 }

@@ -91,7 +91,7 @@ impl Host {
                     requests.push(forward_figure(session));
                 }
                 let state = state_json(session);
-                if session.startup.is_ready && self.last_report.as_ref() != Some(&state) {
+                if session.opening.is_ready() && self.last_report.as_ref() != Some(&state) {
                     requests.push(event("state", &state));
                     self.last_report = Some(state);
                 }
@@ -116,7 +116,7 @@ impl Host {
 
     /// Waits for the first frame, because the reported state would otherwise have no stores.
     fn report_ready(&mut self, session: &Session, requests: &mut Requests) {
-        let is_ready = session.startup.is_ready && session.frame().is_some();
+        let is_ready = session.opening.is_ready() && session.frame().is_some();
         if is_ready && !self.has_reported_ready {
             self.last_report = None;
             requests.push(Effect::PostToHost(format_event(session, "ready", &json!({}))));
@@ -159,7 +159,7 @@ impl Host {
         match command {
             HostCommand::InView(is_visible) => requests.push(Request::SetVisible(is_visible)),
             HostCommand::Theme(theme) => requests.push(AppearanceMsg::HostTheme(theme)),
-            _ if !session.is_open() || !session.startup.is_ready || session.frame().is_none() => {
+            _ if !session.is_open() || !session.opening.is_ready() || session.frame().is_none() => {
                 reject(id, "the cluster is not ready", requests);
             }
             HostCommand::State => {
@@ -399,7 +399,7 @@ mod tests {
     #[test]
     fn scenario_with_until_runs_its_script_on_the_cluster() {
         let mut model = page_at_url("embed=1&scenario=figure-8&until=vote");
-        assert_eq!(receive_hello(&mut model), [Effect::FetchScenario("figure-8")]);
+        assert_eq!(receive_hello(&mut model), [Effect::FetchScenario("figure-8".to_owned())]);
         let text = "settings = { stores = 3 }\nbefore = ['campaign S1']\n\
             stages = [{ caption = 'one' }, { caption = 'two', script = ['crash S1'] }]";
         let opened = sent(&model.update(Event::Scenario(text.to_owned()), 0.0));
@@ -412,9 +412,9 @@ mod tests {
             at: None,
         };
         assert_eq!(receive_opened(&mut model), [Effect::send(script)]);
-        assert!(!model.session.startup.is_ready);
+        assert!(!model.session.opening.is_ready());
         let effects = receive(&mut model, FromConductor::Scripted(Ok(false)));
         assert!(matches!(sent_runs(&effects).last(), Some(Run::Until(_))));
-        assert!(model.session.startup.is_ready);
+        assert!(model.session.opening.is_ready());
     }
 }

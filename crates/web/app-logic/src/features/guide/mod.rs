@@ -60,7 +60,7 @@ impl Guide {
             GuideMsg::Perform(msgs) => msgs.into_iter().for_each(|msg| requests.push(msg)),
             GuideMsg::Stepped => self.tick(Step::Inside),
             // After *Start over*, frames of the old cluster can still arrive.
-            GuideMsg::Advanced if !context.session.startup.is_ready => {}
+            GuideMsg::Advanced if !context.session.opening.is_ready() => {}
             GuideMsg::Advanced => {
                 if let (Displayed::Live, Some(frame)) =
                     (context.session.displayed(), context.session.frame())
@@ -91,7 +91,7 @@ impl Guide {
 #[must_use]
 pub fn is_shown(page: &Page) -> bool {
     let has_other_purpose = page.session.setup.embed
-        || page.session.setup.is_sandbox()
+        || matches!(page.session.displayed(), Displayed::Sandbox(_))
         || page.session.shows_recording();
     page.guide.is_open && !has_other_purpose
 }

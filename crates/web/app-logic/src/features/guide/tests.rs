@@ -70,7 +70,7 @@ fn hint_asks_for_no_click_while_a_snapshot_is_due() {
 #[test]
 fn starting_over_clears_the_ticks() {
     let mut model = open_page(frame(1_000));
-    model.session.startup.is_ready = true;
+    model.session.opening = crate::run::Opening::Ready;
     model.stage.mode = Some(StageMode::Map);
     crate::testing::receive_frame(&mut model, with_crashed(1));
     assert_eq!(model.guide.done, [Step::Crash]);

@@ -43,9 +43,9 @@ impl Lessons {
     /// The lesson after the open one, on its learning path or else in the list.
     #[must_use]
     pub fn next_lesson<'a>(&'a self, session: &'a Session) -> Option<&'a Entry> {
-        let open = session.setup.lesson.as_deref()?;
+        let open = session.origin.lesson()?;
         let paths = &self.index.as_ref()?.paths;
-        let Some(path) = session.setup.path.and_then(|path| paths.get(path)) else {
+        let Some(path) = session.setup.options.path.and_then(|path| paths.get(path)) else {
             return self.all().skip_while(|lesson| lesson.id != open).nth(1);
         };
         let next = path.lessons.iter().skip_while(|id| *id != open).nth(1)?;
@@ -56,7 +56,7 @@ impl Lessons {
 /// Whether the page shows the panel of a lesson.
 #[must_use]
 pub fn shows_lesson(page: &Page) -> bool {
-    page.session.setup.lesson.is_some() && !page.presenter.on
+    page.session.origin.lesson().is_some() && !page.presenter.on
 }
 
 /// Whether the lesson is shown and is running the setup for its next step.
@@ -75,12 +75,12 @@ pub(crate) mod tests {
     use protocol::lesson::{Chapter, Lesson, Path, Text};
 
     use super::*;
-    use crate::{Model, commands::tests::open_page, fixtures::frame};
+    use crate::{Model, commands::tests::open_page, fixtures::frame, run::Origin};
 
     pub(crate) fn with_lesson_step(step: StepState) -> Model {
         let text = || Text { en: String::new(), zh: String::new() };
         let mut model = open_page(frame(1_000));
-        model.session.setup.lesson = Some("partition".to_owned());
+        model.session.origin = Origin::Lesson { id: "partition".to_owned(), step: 0 };
         model.lessons.open = Some(Rc::new(LessonView {
             lesson: Lesson {
                 title: text(),
@@ -124,7 +124,7 @@ pub(crate) mod tests {
             identifiers: Default::default(),
         });
         for (path, next) in [(None, "second"), (Some(0), "third"), (Some(7), "second")] {
-            model.session.setup.path = path;
+            model.session.setup.options.path = path;
             assert_eq!(model.lessons.next_lesson(&model.session), Some(&entry(next)));
         }
     }

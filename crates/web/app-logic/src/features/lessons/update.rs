@@ -16,7 +16,7 @@ use crate::{
         steps::StepsMsg,
         timeline::TimelineMsg,
     },
-    run::setup::Setup,
+    run::{Origin, setup::Setup},
 };
 
 #[derive(Debug, Clone, PartialEq)]
@@ -60,11 +60,11 @@ impl Lessons {
             LessonMsg::FetchIndex => {}
             LessonMsg::Start => {
                 // A lesson opens further clusters itself.
-                if let Some(lesson) = &setup.lesson
+                if let Origin::Lesson { id, step } = &context.session.origin
                     && !std::mem::replace(&mut self.has_started, true)
                 {
                     requests.push(LessonMsg::FetchIndex);
-                    requests.push(Effect::FetchLesson(lesson.clone(), setup.step));
+                    requests.push(Effect::FetchLesson(id.clone(), *step));
                 }
             }
             LessonMsg::Index(index) => self.index = Some(index),
@@ -124,7 +124,7 @@ mod tests {
 
     use super::*;
     use crate::{
-        Event, Model, Preferences,
+        Event, Model,
         features::{lessons::tests::with_lesson_step, timeline::viewport::TYPICAL_WIDTH},
         fixtures::frame,
         run::{
@@ -139,9 +139,7 @@ mod tests {
 
     #[test]
     fn lesson_named_in_url_starts_only_once() {
-        let pairs = [("lesson", "partition"), ("step", "3")];
-        let pairs = pairs.map(|(name, text)| (name.to_owned(), text.to_owned()));
-        let mut model = Model::new(Setup::from_pairs(pairs), Preferences::default());
+        let mut model = crate::testing::page_at_url("lesson=partition&step=3");
         let mut opened = || {
             let cluster = model.session.setup.cluster.clone();
             let message =
@@ -157,10 +155,10 @@ mod tests {
     fn unknown_step_and_region_are_reported() {
         let mut model = with_lesson_step(StepState::Reading);
         let view = open_view(&model);
-        model.session.setup.step = 98;
+        model.session.origin = Origin::Lesson { id: "partition".to_owned(), step: 98 };
         model.update(Event::Lesson(FromLesson::Show(view.clone())), 0.0);
         model.update(Event::Lesson(FromLesson::Show(view)), 0.0);
-        model.session.startup.is_ready = true;
+        model.session.opening = crate::run::Opening::Ready;
         let mut frame = frame(1_000);
         frame.regions.push(RegionFrame {
             region: frame.region.clone(),
@@ -174,7 +172,7 @@ mod tests {
             joint: None,
         });
         for region in [frame.region.id, RegionId::new(4)] {
-            model.session.setup.options.region = Some(region);
+            model.session.deferred.region = Some(region);
             model.session.validate_url_region(&frame);
         }
         let named = model.session.notices.iter().map(|notice| match &notice.what {

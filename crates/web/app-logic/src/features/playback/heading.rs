@@ -2,7 +2,11 @@
 
 use i18n::{Key, key, message};
 
-use crate::{Page, run::Source, text::Arg};
+use crate::{
+    Page,
+    run::{Origin, Source},
+    text::Arg,
+};
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr)]
 #[strum(serialize_all = "kebab-case")]
@@ -39,9 +43,8 @@ impl Heading {
     /// Returns `None` for the user's own cluster, and for runs whose own panel names them.
     pub fn new(page: &Page) -> Option<Self> {
         let Some(recording) = page.session.recording() else {
-            let is_copy = page.session.setup.cluster.is_copy();
-            return is_copy
-                .then(|| Self { kind: RunKind::Copy, title: message!("run-copy").into() });
+            let copy = Self { kind: RunKind::Copy, title: message!("run-copy").into() };
+            return (page.session.origin == Origin::Copy).then_some(copy);
         };
         let authored = || match &recording.title {
             Some(title) => page.appearance.text(title).into(),

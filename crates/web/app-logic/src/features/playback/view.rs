@@ -81,7 +81,7 @@ impl PastView {
             now,
             before_end_us: session.newest_frame()?.now.since(now),
             is_seeking: session.is_seeking(),
-            can_copy: session.setup.allows_copy(),
+            can_copy: session.allows_copy(),
             has_own_present: session.setup.embed
                 || matches!(session.displayed(), Displayed::Sandbox(_)),
         })

@@ -15,6 +15,7 @@ use crate::{
         operations::commands::region::split_action,
         request::{Context, Request, Requests},
     },
+    run::Content,
 };
 
 pub use self::{
@@ -80,7 +81,8 @@ impl Regions {
             RegionMsg::Advanced(previous) => {
                 // An author chooses the regions that a lesson or a scenario shows.
                 let setup = &context.session.setup;
-                let is_authored = setup.lesson.is_some() || setup.is_scenario_live();
+                let is_authored = setup.embed
+                    || matches!(setup.content, Content::Lesson(_) | Content::Challenge(_));
                 if !is_authored
                     && let Some(frame) = cluster.frame
                     && let Some(region) = region_to_follow(&previous, frame)

@@ -107,7 +107,7 @@ pub static CONTINUE_FROM_PAST: Definition = Definition {
     icon: "move",
     label: key!("past-copy"),
     ..Definition::new(|page, ()| {
-        if !page.session.setup.allows_copy() {
+        if !page.session.allows_copy() {
             Err(DisabledReason::NotAllowed)
         } else if page.session.is_present() {
             Err(DisabledReason::InThePresent)

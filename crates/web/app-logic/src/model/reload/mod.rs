@@ -5,7 +5,6 @@ mod update;
 use std::collections::BTreeSet;
 
 use base64::{Engine, prelude::BASE64_URL_SAFE_NO_PAD};
-use protocol::challenge::ChallengeVerdict;
 use serde::{Deserialize, Serialize};
 use types::{
     codec,
@@ -17,7 +16,7 @@ use types::{
 use crate::{
     Model,
     features::{guide, inspector::Section, map::StageMode, side_panel::SidePanel},
-    run::{history::feed::SavedAction, speed::Speed},
+    run::{ChallengeRun, Standing, history::feed::SavedAction, speed::Speed},
 };
 
 /// The view state to restore after a reload. It is read from browser storage, so it is untrusted.
@@ -73,21 +72,6 @@ pub(crate) struct ShownRecording {
     pub(crate) speed: Speed,
 }
 
-/// The saved run of a challenge. Its disks are not persisted, so the page replays this
-/// recording after a reload, and to undo a move.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub(crate) struct ChallengeRun {
-    pub(crate) recording: Vec<u8>,
-    pub(crate) standing: Standing,
-}
-
-/// How far the user has got at the end of a [`ChallengeRun`].
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
-pub(crate) struct Standing {
-    pub(crate) verdict: Option<ChallengeVerdict>,
-    pub(crate) moves: usize,
-}
-
 /// Tracks restoring the view state after a reload, and saving a challenge for the next reload.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub(super) struct Reload {
@@ -95,12 +79,6 @@ pub(super) struct Reload {
     pub(crate) pending: Option<ViewState>,
     /// The moment to show as soon as its recording is open.
     pub(crate) moment: Option<ShownMoment>,
-    /// The newest saved run of the challenge.
-    pub(crate) challenge: Option<ChallengeRun>,
-    /// Whether the conductor's worker begins by replaying `challenge`.
-    pub(crate) replays_challenge: bool,
-    /// Whether a cluster that was copied from a past state has finished replaying its history.
-    pub(crate) is_replayed: bool,
     /// The last request for the challenge's recording, or `None` if the user has acted since.
     pub(crate) request: Option<SaveRequest>,
     /// The standing when `request` was sent.
@@ -112,18 +90,6 @@ pub(super) struct Reload {
 pub(crate) struct SaveRequest {
     pub(crate) moment: (EventId, VirtualTime),
     pub(crate) real_ms: f64,
-}
-
-impl Reload {
-    /// Whether the view state that is being restored was saved while the cluster was paused.
-    pub(crate) fn was_paused(&self) -> bool {
-        self.pending.as_ref().is_some_and(|saved| saved.is_paused)
-    }
-
-    /// Makes the saved run of a challenge outdated.
-    pub(super) const fn on_action(&mut self) {
-        self.request = None;
-    }
 }
 
 impl ViewState {
@@ -180,7 +146,7 @@ impl Model {
             region: live.region.id,
             now: live.now,
             moment: has_moment.then_some(moment),
-            challenge: self.reload.challenge.clone(),
+            challenge: session.saved_moves.clone(),
         })
     }
 }

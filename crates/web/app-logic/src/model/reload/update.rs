@@ -1,37 +1,19 @@
 //! Restores the view state after a reload, and saves a challenge's run so that it survives one.
 
-use protocol::{BUILT_IN_SCENARIOS, Goal, OtherRun, ReplayError, ReplayJob, ReplayMoment};
+use protocol::{BUILT_IN_SCENARIOS, Goal, OtherRun, ReplayJob, ReplayMoment};
 
 use crate::{
     Model, Page,
-    model::reload::{
-        ChallengeRun, Reload, SaveRequest, ShownMoment, ShownRecording, Standing, ViewState,
-    },
+    model::reload::{Reload, SaveRequest, ShownMoment, ShownRecording, ViewState},
     run::{
-        Phase, Session, is_same_instant, notices::PageNotice, options::Options, queries::Purpose,
+        ChallengeRun, NamedRun, Opening, Phase, Session, Standing, is_same_instant,
+        opening::{self, Restored, Resumed},
+        queries::Purpose,
     },
 };
 
 /// How often a running challenge is saved while the user is idle, in real milliseconds.
 const SAVE_INTERVAL_MS: f64 = 2_000.0;
-
-impl Reload {
-    /// The cluster's startup options from the URL, overridden by the view state that is being
-    /// restored.
-    pub(crate) fn start_options(&self, session: &Session) -> Options {
-        let mut options = session.setup.options.clone();
-        let Some(saved) = &self.pending else {
-            return options;
-        };
-        options.speed = Some(saved.speed.clamped());
-        if session.storage.resumed || self.replays_challenge || session.setup.cluster.is_copy() {
-            options.is_paused = saved.is_paused;
-            options.until = None;
-            options.region = Some(saved.region);
-        }
-        options
-    }
-}
 
 impl Model {
     /// Starts restoring the view state that was saved before a reload. Call this before the first
@@ -47,8 +29,8 @@ impl Model {
         page.stage.mode = saved.layout.stage;
         page.guide.done.clone_from(&saved.guide);
         // The URL has a lesson's step, which determines the cluster's state.
-        let setup = &mut page.session.setup;
-        if setup.lesson.is_some() {
+        let session = &mut page.session;
+        if session.origin.lesson().is_some() {
             return;
         }
 
@@ -57,18 +39,17 @@ impl Model {
             recording: Some(ShownRecording { scenario: Some(id), .. }), ..
         }) = &moment
             && BUILT_IN_SCENARIOS.contains(&id.as_str())
-            && !setup.is_scenario_live()
+            && !session.can_restore_moves()
         {
-            setup.run = Some(OtherRun::BuiltIn(id.clone()));
+            session.deferred.run = Some(NamedRun::Run(OtherRun::BuiltIn(id.clone())));
         }
-        let challenge = saved.challenge.clone().filter(|_| page.session.can_restore_moves());
-        self.reload = Reload {
-            pending: Some(saved),
-            moment,
-            replays_challenge: challenge.is_some(),
-            challenge,
-            ..Reload::default()
-        };
+        let ViewState { is_paused, speed, region, .. } = saved;
+        session.deferred.restored = Some(Restored { is_paused, speed: speed.clamped(), region });
+        if saved.challenge.is_some() && session.can_restore_moves() {
+            session.saved_moves.clone_from(&saved.challenge);
+            session.resumed = Some(Resumed::Moves);
+        }
+        self.reload = Reload { pending: Some(saved), moment, ..Reload::default() };
     }
 
     /// The browser has restored the page from its back/forward cache, without its workers.
@@ -88,15 +69,15 @@ impl Model {
     /// Restores the selection and the shown moment once the cluster is ready.
     pub(in crate::model) fn finish_restore(&mut self) {
         let Page { session, presenter, .. } = &mut self.page;
-        let is_replayed = self.reload.is_replayed || !session.setup.cluster.is_copy();
-        let is_ready = session.phase == Phase::Open && session.startup.is_ready && is_replayed;
+        let is_ready = session.phase == Phase::Open && session.opening == Opening::Ready;
         let Some(frame) = session.live.newest.clone().filter(|_| is_ready) else {
             return;
         };
         let Some(saved) = self.reload.pending.take() else {
             return;
         };
-        if session.storage.resumed || self.reload.replays_challenge {
+        session.deferred.restored = None;
+        if session.storage.resumed || session.resumed == Some(Resumed::Moves) {
             session.live.history.feed.restore_actions(saved.actions);
         }
         presenter.on |= saved.is_presenting;
@@ -130,11 +111,6 @@ impl Model {
         }
     }
 
-    /// Whether the cluster is still replaying the saved run of its challenge.
-    pub(in crate::model) fn is_replaying_challenge(&self) -> bool {
-        self.reload.replays_challenge && !self.session.startup.is_ready
-    }
-
     /// Requests the recording of a challenge if the saved one is outdated. A page that is being
     /// unloaded cannot wait for a worker, so it needs the recording in advance.
     pub(in crate::model) fn autosave_challenge(&mut self) {
@@ -142,14 +118,14 @@ impl Model {
         let Some(frame) = session.frame() else {
             return;
         };
-        let standing = Standing { verdict: session.startup.verdict, moves: session.startup.moves };
+        let standing = session.challenge;
         // Before the first move, there is nothing to lose, and a script may still be running.
-        let has_moved = standing != Standing::default() || reload.challenge.is_some();
+        let has_moved = standing != Standing::default() || session.saved_moves.is_some();
         let is_wanted = has_moved && session.is_challenge() && session.can_restore_moves();
         let is_busy =
             session.pending_job().is_some() || session.queries.is_pending(&Purpose::Autosave);
         let is_live =
-            session.phase == Phase::Open && session.startup.is_ready && session.is_present();
+            session.phase == Phase::Open && session.opening.is_ready() && session.is_present();
         if !is_wanted || !is_live || is_busy {
             return;
         }
@@ -168,7 +144,7 @@ impl Model {
     pub(in crate::model) fn on_challenge_saved(&mut self, recording: Vec<u8>) {
         // If another run is open, the result is that run's recording.
         if !self.session.is_opening_run() && !self.session.shows_recording() {
-            self.reload.challenge =
+            self.page.session.saved_moves =
                 Some(ChallengeRun { recording, standing: self.reload.standing });
         }
     }
@@ -178,23 +154,15 @@ impl Model {
         let Some(mut saved) = self.view_state() else {
             return;
         };
-        let startup = &mut self.page.session.startup;
-        let standing = Standing { verdict: None, moves: startup.moves.saturating_sub(1) };
+        let Standing { verdict, moves } = self.session.challenge;
+        let standing = Standing { verdict: None, moves: moves.saturating_sub(1) };
         saved.challenge = Some(ChallengeRun { recording, standing });
         saved.moment = None;
         // After a verdict, it was not the user who paused the cluster.
-        saved.is_paused &= startup.verdict.is_none();
-        startup.is_ready = false;
+        saved.is_paused &= verdict.is_none();
         self.restore_view_state(saved);
         self.page.session.notices.clear();
-        self.page.session.restart_worker();
-    }
-
-    /// Starts the challenge from its beginning, because its saved run cannot be replayed.
-    pub(in crate::model) fn abandon_challenge(&mut self, reason: String) {
-        self.reload = Reload::default();
-        self.page.session.notify(PageNotice::NoRecording(ReplayError::Recording { reason }));
-        self.page.session.restart_worker();
+        opening::resume(&mut self.page.session, Some(Resumed::Moves));
     }
 }
 

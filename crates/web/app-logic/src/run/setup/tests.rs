@@ -1,13 +1,18 @@
+use protocol::{FromConductor, link::encode_fragment};
 use types::raft::Preset;
 
 use super::*;
+use crate::{
+    Effect, Model, Preferences,
+    testing::{page_at_url, receive},
+};
 
 fn parse_query(text: &str) -> Setup {
-    Setup::from_pairs(
-        text.split('&')
-            .filter_map(|pair| pair.split_once('='))
-            .map(|(name, value)| (name.to_owned(), value.to_owned())),
-    )
+    Setup::from_query(text)
+}
+
+fn worker_role(query: &str) -> &'static str {
+    page_at_url(query).worker_role()
 }
 
 #[test]
@@ -24,7 +29,7 @@ fn generated_url_preserves_cluster_name_and_parts() {
     for text in ["", "embed=1", "embed=1&disks=real&show=stage+log&allow=crash"] {
         let page = parse_query(text);
         let next = format!("{}-2", page.cluster_name_prefix().as_str());
-        let next = parse_cluster_name(&next).expect("a name");
+        let next = known_name(&next);
         let settings = Settings { stores: 4, ..page.settings };
         let url = page.url(&next, settings);
         let opened = parse_query(&url.replace('+', " ")[1..]);
@@ -165,11 +170,11 @@ fn lessons_and_embeds_default_to_simulated_disks() {
     assert!(is_simulated("disks=simulated") && !is_simulated("embed=1&disks=real"));
     assert!(is_simulated("lesson=partition&disks=real"));
     assert_eq!(parse_query("disks=fast").errors.len(), 1);
-    assert_eq!(parse_query("disks=real").worker_role(), "conductor");
-    assert_eq!(parse_query("embed=1").worker_role(), "simulated");
-    assert_eq!(parse_query("embed=1&recording=x").worker_role(), "continued");
-    assert_eq!(parse_query("embed=1&recording=x&lesson=partition").worker_role(), "simulated");
-    assert_eq!(parse_query("recording=x").worker_role(), "conductor");
+    assert_eq!(worker_role("disks=real"), "conductor");
+    assert_eq!(worker_role("embed=1"), "simulated");
+    assert_eq!(worker_role("embed=1&recording=x"), "continued");
+    assert_eq!(worker_role("embed=1&recording=x&lesson=partition"), "simulated");
+    assert_eq!(worker_role("recording=x"), "conductor");
     for text in ["embed=1", "disks=simulated", "lesson=partition"] {
         let setup = parse_query(text).with_real_disks();
         let url = setup.url(&setup.named, setup.settings);
@@ -218,12 +223,16 @@ fn settings_round_trip_through_url() {
 #[test]
 fn share_link_leaves_a_cluster_that_is_open_elsewhere_alone() {
     for cluster in ["default", "copy-2"] {
-        let mut setup = parse_query(&format!("cluster={cluster}"));
-        assert!(!setup.give_up_saved_cluster());
-        setup.run = Some(protocol::OtherRun::Recording(vec![1]));
-        assert!(setup.give_up_saved_cluster());
-        assert_eq!(setup.worker_role(), "simulated");
-        assert!(!setup.give_up_saved_cluster());
+        let query = format!("cluster={cluster}");
+        let gives_up = |model: &mut Model| {
+            receive(model, FromConductor::OpenElsewhere) == [Effect::StartWorker]
+        };
+        assert!(!gives_up(&mut page_at_url(&query)));
+        let setup = Setup::from_url(&query, &encode_fragment(&[1]));
+        let mut model = Model::new(setup, Preferences::default());
+        assert!(gives_up(&mut model));
+        assert_eq!(model.worker_role(), "simulated");
+        assert!(!gives_up(&mut model));
     }
 }
 
@@ -237,7 +246,7 @@ fn prepared_content_never_gets_a_conductor_with_storage() {
         "cluster=challenge&disks=real&goal=connected",
         "cluster=copy-2&lesson=partition",
     ] {
-        assert_ne!(parse_query(query).worker_role(), "conductor", "{query}");
+        assert_ne!(worker_role(query), "conductor", "{query}");
     }
 }
 

@@ -12,7 +12,8 @@ use crate::hooks::{use_dispatch, use_selector, use_translation};
 #[function_component]
 pub fn Goal() -> Html {
     let t = use_translation();
-    let outcome = *use_selector(|page| page.session.startup.verdict.map(ChallengeVerdict::is_won));
+    let outcome =
+        *use_selector(|page| page.session.challenge.verdict.map(ChallengeVerdict::is_won));
     let Some(is_reached) = outcome else {
         return Html::default();
     };

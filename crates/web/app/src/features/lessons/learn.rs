@@ -76,6 +76,7 @@ struct IndexProps {
 fn Lessons(IndexProps { index }: &IndexProps) -> Html {
     let t = use_translation();
     let setup = use_selector(|page| page.session.setup.clone());
+    let open = use_selector(|page| page.session.origin.lesson().map(str::to_owned));
     let minutes = |minutes: u64| t.t(message!("lesson-minutes", minutes = minutes.to_string()));
     let lesson = |lesson: &lesson::Entry| {
         html! {
@@ -83,7 +84,7 @@ fn Lessons(IndexProps { index }: &IndexProps) -> Html {
                 test_id={format!("lesson-{}", lesson.id)}
                 title={localize(&t, &lesson.title)}
                 detail={localize(&t, &lesson.reading)} note={minutes(lesson.minutes)}
-                is_current={setup.lesson.as_ref() == Some(&lesson.id)} />
+                is_current={open.as_deref() == Some(lesson.id.as_str())} />
         }
     };
     let path = |(position, path): (usize, &Path)| {

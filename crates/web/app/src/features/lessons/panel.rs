@@ -174,7 +174,7 @@ fn Navigation(StepProps { view }: &StepProps) -> Html {
     let next_lesson = use_selector(|page| {
         let lesson = page.lessons.next_lesson(&page.session)?;
         Some(NextLesson {
-            url: page.session.setup.lesson_url_on_path(&lesson.id, page.session.setup.path),
+            url: page.session.setup.lesson_url_on_path(&lesson.id, page.session.setup.options.path),
             title: lesson.title.clone(),
         })
     });

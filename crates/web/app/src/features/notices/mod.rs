@@ -11,7 +11,10 @@ use app_logic::{
         notices::{describe_page_notice, describe_setup_error},
         settings::LifecycleMsg,
     },
-    run::notices::{PageNotice, ShownNotice},
+    run::{
+        Phase,
+        notices::{PageNotice, ShownNotice},
+    },
     text::format::{MAX_MESSAGE_CHARS, elide_middle},
 };
 use i18n::{Locale, key};
@@ -105,8 +108,11 @@ fn use_console_errors() {
         if !page.session.setup.embed {
             return Vec::new();
         }
-        let url_errors = page.session.setup.errors.iter();
+        // The errors of a URL that the page can open are among the notices.
+        let url_errors =
+            if page.session.phase == Phase::BadUrl { &page.session.setup.errors[..] } else { &[] };
         url_errors
+            .iter()
             .map(|error| t.translate(&describe_setup_error(error)))
             .chain(page.session.notices.iter().map(|notice| notice_text(&t, &notice.what)))
             .collect()

@@ -70,8 +70,8 @@ pub fn TopBar() -> Html {
 fn ClusterName() -> Html {
     let name = use_selector(|page| {
         let name = page.session.setup.cluster.as_str();
-        let is_shown = !page.session.setup.is_sandbox() && !page.session.is_away();
-        (name != DEFAULT_CLUSTER && is_shown).then(|| AttrValue::from(name.to_owned()))
+        (name != DEFAULT_CLUSTER && !page.session.is_away())
+            .then(|| AttrValue::from(name.to_owned()))
     });
     html! {
         if let Some(name) = &*name {

@@ -128,8 +128,8 @@ mod tests {
     }
 
     fn page_with_url_test(url_test: Option<&str>) -> Model {
-        let pairs = url_test.map(|name| ("test".to_owned(), name.to_owned()));
-        let mut model = Model::new(Setup::from_pairs(pairs), Preferences::default());
+        let query = url_test.map(|name| format!("test={name}")).unwrap_or_default();
+        let mut model = Model::new(Setup::from_query(&query), Preferences::default());
         model.session.phase = Phase::Open;
         model
     }

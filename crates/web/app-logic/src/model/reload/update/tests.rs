@@ -21,7 +21,7 @@ use crate::{
     },
     features::{guide, inspector::Section, lessons::tests::with_lesson_step, side_panel::Tab},
     fixtures::frame,
-    run::speed::Speed,
+    run::{Origin, speed::Speed},
     testing::{page_at_url, receive_hello, sent},
 };
 
@@ -158,7 +158,8 @@ fn lesson_step_is_kept_in_the_url() {
 
 fn open_challenge(view: Option<ViewState>) -> (Model, Vec<ToConductor>) {
     let mut model = load_page(CHALLENGE_URL, view);
-    model.session.startup.script = ScenarioScript::parse("before = ['campaign S1']");
+    let script = ScenarioScript::parse("before = ['campaign S1']");
+    model.session.origin = Origin::Script(script.expect("a valid script"));
     let messages = open_cluster(&mut model, false, paused_frame(5_000));
     (model, messages)
 }
@@ -188,7 +189,7 @@ fn challenge_continues_after_a_reload_until_it_is_reset() {
 
     let effects = model.update(Event::Msg(Msg::Confirm(commands::RESET.command())), 0.0);
     assert_eq!(effects, [Effect::StartWorker]);
-    assert_eq!((model.worker_role(), model.reload.challenge), ("simulated", None));
+    assert_eq!((model.worker_role(), &model.session.saved_moves), ("simulated", &None));
 }
 
 #[test]
