@@ -60,7 +60,7 @@ pub(crate) enum Request {
     ShowRegion(RegionId),
     /// Opens a run whose source says more than the run itself.
     Open(OtherRun, Source),
-    /// Makes the steps of an operation the player's stages, and shows the one with this index.
+    /// Makes the steps of an operation the player's waypoints, and shows the one with this index.
     ShowSteps(Vec<Waypoint>, usize),
     CloseSteps,
     StopPlaying,

@@ -1,4 +1,4 @@
-//! The presentation view, in which a remote steps through the stages or the important events.
+//! The presentation view, in which a remote steps through the waypoints or the important events.
 
 use crate::features::{
     playback::PlayerMsg,
@@ -10,7 +10,7 @@ use protocol::{Goal, Run};
 pub enum PresenterMsg {
     Enter,
     Leave,
-    /// Goes to the next stage or important event. If there is none yet, runs until one happens.
+    /// Goes to the next waypoint or important event. If there is none yet, runs until one happens.
     Next,
     Previous,
     /// The cluster has sent a frame.

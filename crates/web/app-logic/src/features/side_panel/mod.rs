@@ -75,7 +75,7 @@ impl Tab {
         self.into()
     }
 
-    /// The tab that shows what a stage is about. The timeline is part of the playback bar.
+    /// The tab that shows what a waypoint is about. The timeline is part of the playback bar.
     pub(crate) const fn of_panel(panel: Panel) -> Option<Self> {
         match panel {
             Panel::Logs => Some(Self::Logs),

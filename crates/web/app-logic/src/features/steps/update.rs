@@ -209,7 +209,7 @@ impl OpenSubject {
             return;
         };
         self.listed = listed_steps(steps, self.side, self.is_unfolded);
-        let stages = self.listed.iter().map(|listed| {
+        let waypoints = self.listed.iter().map(|listed| {
             let text =
                 WaypointText::Step { title: listed.title.clone(), note: listed.note.clone() };
             Waypoint::of_step(&steps.steps[listed.position], text)
@@ -218,7 +218,7 @@ impl OpenSubject {
             .listed
             .iter()
             .position(|listed| is_start(listed.position, &steps.steps[listed.position]));
-        requests.push(Request::ShowSteps(stages.collect(), start.unwrap_or(0)));
+        requests.push(Request::ShowSteps(waypoints.collect(), start.unwrap_or(0)));
     }
 
     fn crash(&mut self, session: &Session, requests: &mut Requests) {
@@ -238,12 +238,12 @@ impl OpenSubject {
         let Some(Crash { branch: Some(branch), .. }) = &self.crash else {
             return;
         };
-        let stages = branch.steps.iter().chain(&branch.ending).map(|step| {
+        let waypoints = branch.steps.iter().chain(&branch.ending).map(|step| {
             let text = WaypointText::Step { title: title(step), note: describe_step(step).note };
             Waypoint::of_step(step, text)
         });
         let run = OtherRun::Recording(branch.recording.clone());
-        requests.push(Request::Open(run, Source::Crash(stages.collect())));
+        requests.push(Request::Open(run, Source::Crash(waypoints.collect())));
     }
 }
 

@@ -8,8 +8,8 @@ mod past;
 mod run_heading;
 mod scrubber;
 mod speed;
-mod stages;
 mod transport;
+mod waypoints;
 
 use app_logic::Overlay;
 use yew::prelude::*;
@@ -23,8 +23,8 @@ pub use self::{
     past::PastActions,
     run_heading::RunHeading,
     speed::SpeedButton,
-    stages::WaypointButtons,
     transport::{PlayButton, StepButton},
+    waypoints::WaypointButtons,
 };
 use crate::hooks::use_selector;
 

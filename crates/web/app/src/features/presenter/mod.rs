@@ -20,7 +20,7 @@ use crate::{
     hooks::{use_dispatch, use_selector, use_translation},
 };
 
-/// The whole page while the user presents. A presentation remote steps through events or stages.
+/// The whole page while the user presents. A presentation remote steps through events or waypoints.
 #[function_component]
 pub fn PresenterPage() -> Html {
     let t = use_translation();

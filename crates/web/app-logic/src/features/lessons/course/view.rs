@@ -42,7 +42,7 @@ impl TestView {
             is_reached: position < reached,
             failure: run.failure.clone().filter(|_| position + 1 == reached),
         });
-        // While the user steps through an operation, the player's stages are not the test's.
+        // While the user steps through an operation, the player's waypoints are not the test's.
         let has_steps = session.player()?.has_steps();
         Some(Self {
             name: test.name.clone(),

@@ -1,4 +1,4 @@
-//! *Back* and *Next*, for every run that has stages.
+//! *Back* and *Next*, for every run that has waypoints.
 
 use app_logic::features::playback::PlayerMsg;
 use i18n::{key, message};
