@@ -108,7 +108,7 @@ impl Page {
         let setup = Setup::from_query(query);
         let preferences = Preferences {
             appearance: Appearance {
-                lang: setup.lang.unwrap_or_default(),
+                lang: setup.address.lang.unwrap_or_default(),
                 ..Appearance::default()
             },
             shows_guide: setup.options.welcome == Some(true),

@@ -57,7 +57,7 @@ impl Session {
             is_recorded,
         };
         session.conductor.handle(ToConductor::Open {
-            cluster: session.page.session.setup.cluster.clone(),
+            cluster: session.page.session.address.cluster.clone(),
             settings,
             take_over: false,
             is_paused: true,

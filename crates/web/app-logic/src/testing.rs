@@ -37,7 +37,7 @@ pub(crate) fn receive_hello(model: &mut Model) -> Vec<Effect> {
 
 /// The conductor has created the cluster that the URL names.
 pub(crate) fn receive_opened(model: &mut Model) -> Vec<Effect> {
-    let cluster = model.session.setup.cluster.clone();
+    let cluster = model.session.address.cluster.clone();
     receive(model, FromConductor::Opened { cluster, resumed: false, disks: DiskKind::IndexedDb })
 }
 
@@ -138,6 +138,11 @@ pub(crate) fn open_run(model: &mut Model, run: OtherRun, result: ReplayResult) {
 
 pub(crate) fn shown_time(model: &Model) -> u64 {
     model.session.frame().expect("a frame is shown").now.get()
+}
+
+/// Changes the parsed URL, which the page itself cannot do.
+pub(crate) fn setup_mut(model: &mut Model) -> &mut Setup {
+    Rc::make_mut(&mut model.session.setup)
 }
 
 /// The displayed frame.

@@ -48,7 +48,7 @@ fn check_round_trip(
     excursion: impl FnOnce(&mut Browser) -> Result<()>,
 ) -> Result<()> {
     let (screen, cluster) = (Screen::new(&browser.page), browser.sim().segment_end());
-    let name = browser.page.session.setup.cluster.clone();
+    let name = browser.page.session.address.cluster.clone();
     excursion(browser)?;
     if browser.page.session.is_away() {
         browser.wait_ms(300);
@@ -57,7 +57,7 @@ fn check_round_trip(
 
     browser.send(PlayerMsg::GoHome);
     let session = &browser.page.session;
-    ensure!(!session.is_away() && session.setup.cluster == name, "the page is not back home");
+    ensure!(!session.is_away() && session.address.cluster == name, "the page is not back home");
     ensure!(browser.sim().segment_end() == cluster, "the cluster has changed");
     ensure!(browser.is_cluster_running() && session.is_running(), "the cluster stays paused");
     check_no_error(browser)?;
@@ -129,7 +129,7 @@ fn learn_index() -> Index {
 }
 
 fn lesson_entry(id: &str) -> Entry {
-    Entry::new(id, Msg::Navigate(Setup::default().lesson_url(Some(id))))
+    Entry::new(id, Msg::Navigate(Setup::default().address.lesson_url(Some(id))))
 }
 
 fn figure_entry(id: &str) -> Entry {
@@ -137,7 +137,7 @@ fn figure_entry(id: &str) -> Entry {
 }
 
 fn challenge_entry(id: &str) -> Entry {
-    Entry::new(id, Msg::Navigate(challenge_url(&Setup::default(), id)))
+    Entry::new(id, Msg::Navigate(challenge_url(&Setup::default().address, id)))
 }
 
 fn shows_bug(page: &Page, bug: &str) -> bool {
@@ -149,7 +149,7 @@ fn every_lesson_opens() {
     let index = learn_index();
     let lessons = index.chapters.iter().flat_map(|chapter| &chapter.lessons);
     let paths = index.paths.iter().enumerate().map(|(position, path)| {
-        let url = Setup::default().lesson_url_on_path(&path.lessons[0], Some(position));
+        let url = Setup::default().address.lesson_url_on_path(&path.lessons[0], Some(position));
         Entry::new(&path.lessons[0], Msg::Navigate(url))
     });
     let entries = lessons.map(|lesson| lesson_entry(&lesson.id)).chain(paths).collect();

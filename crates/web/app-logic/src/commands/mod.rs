@@ -342,7 +342,7 @@ fn msg_if_enabled<T>(
     target: T,
 ) -> Result<Msg, DisabledReason> {
     let session = &page.session;
-    if definition.allowed_by.is_some_and(|needed| !session.setup.options.allows(needed)) {
+    if definition.allowed_by.is_some_and(|needed| !session.address.allows(needed)) {
         return Err(DisabledReason::NotAllowed);
     }
     if definition.needs == Needs::OpenCluster && !session.is_open() {

@@ -71,7 +71,7 @@ pub static LAB: Definition = Definition {
         if page.session.setup.embed {
             Err(DisabledReason::NotAllowed)
         } else {
-            Ok(Msg::Navigate(page.session.setup.lab_url()))
+            Ok(Msg::Navigate(page.session.address.lab_url()))
         }
     })
 };
@@ -138,8 +138,7 @@ pub static SETTINGS: Definition = Definition {
     label: key!("settings-title"),
     needs: Needs::Nothing,
     ..Definition::new(|page, ()| {
-        let setup = &page.session.setup;
-        if setup.embed && !setup.options.allows(Permission::Settings) {
+        if page.session.setup.embed && !page.session.address.allows(Permission::Settings) {
             return Err(DisabledReason::NotAllowed);
         }
         Ok(Msg::Open(Overlay::SettingsMenu))

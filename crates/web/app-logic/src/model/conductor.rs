@@ -244,7 +244,7 @@ impl Model {
 
     /// Downloads a file that is named after the cluster.
     fn save(&mut self, extension: &str, bytes: Vec<u8>) {
-        let name = format!("{}.{extension}", self.session.setup.cluster.as_str());
+        let name = format!("{}.{extension}", self.session.address.cluster.as_str());
         self.request(Effect::Save { name, bytes });
     }
 }

@@ -76,8 +76,8 @@ impl Model {
         }
         let address = file.address.as_deref().unwrap_or(LOCAL_FILE_URL);
         let url = match file.script {
-            Some(_) => session.setup.without_challenge().challenge_url(address, goal.as_deref()),
-            None => session.setup.lesson_url(Some(address)),
+            Some(_) => session.address.without_challenge().challenge_url(address, goal.as_deref()),
+            None => session.address.lesson_url(Some(address)),
         };
         if file.address.is_none() {
             self.request(Effect::StoreFile(file.text));

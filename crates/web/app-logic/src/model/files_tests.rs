@@ -59,9 +59,9 @@ fn embed_options_override_scenario_file() {
     {
         let mut model = embed_page(more);
         receive_from_lesson(&mut model, FromLesson::File(Box::new(challenge_file())));
-        let options = &model.session.setup.options;
+        let address = &model.session.address;
         assert_eq!(model.session.goal.as_deref(), Some(goal));
-        assert_eq!(options.allow_parameter().as_deref(), Some(allow));
+        assert_eq!(address.allow_parameter().as_deref(), Some(allow));
     }
 }
 
@@ -125,5 +125,5 @@ fn challenge_opens_in_its_own_cluster() {
     assert_eq!(receive_hello(&mut model), [Effect::FetchFile(URL.to_owned())]);
     receive_from_lesson(&mut model, FromLesson::File(Box::new(challenge_file())));
     assert!(model.session.is_challenge());
-    assert_eq!(model.session.setup.lesson_url(None), "?cluster=default");
+    assert_eq!(model.session.address.lesson_url(None), "?cluster=default");
 }

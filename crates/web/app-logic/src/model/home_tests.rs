@@ -55,13 +55,13 @@ fn start_sandbox(model: &mut Model, effects: Vec<Effect>) -> Vec<Effect> {
 }
 
 fn lesson(model: &mut Model) -> Vec<Effect> {
-    let url = model.session.setup.lesson_url(Some("partition"));
+    let url = model.session.address.lesson_url(Some("partition"));
     let effects = dispatch(model, Msg::Navigate(url));
     start_sandbox(model, effects)
 }
 
 fn challenge(model: &mut Model) -> Vec<Effect> {
-    let url = challenge_url(&model.session.setup, "two-leaders");
+    let url = challenge_url(&model.session.address, "two-leaders");
     let effects = dispatch(model, Msg::Navigate(url));
     start_sandbox(model, effects)
 }
@@ -125,7 +125,7 @@ fn home_returns_to_the_cluster_as_it_was_left() {
             let names: Vec<_> = route.iter().map(|(name, _)| name).collect();
             let case = format!("{names:?}, running: {is_running}");
             let mut model = own_cluster(is_running);
-            let setup = model.session.setup.clone();
+            let (setup, address) = (model.session.setup.clone(), model.session.address.clone());
             let mut worker = OwnWorker { is_running, is_parked: false };
             for (_, trip) in &route {
                 worker.perform(&trip(&mut model));
@@ -138,7 +138,7 @@ fn home_returns_to_the_cluster_as_it_was_left() {
             assert_eq!([worker.is_running, session.is_running()], [is_running; 2], "{case}");
             assert_eq!(session.frame(), Some(&own_frame(is_running).into()), "{case}");
             assert_eq!(session.selected(), Some(S4), "{case}");
-            assert_eq!(session.setup, setup, "{case}");
+            assert_eq!((&session.setup, &session.address), (&setup, &address), "{case}");
         }
     }
 }

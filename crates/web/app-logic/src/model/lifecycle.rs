@@ -35,7 +35,7 @@ impl Model {
 
     pub(super) fn manage_cluster(&mut self, msg: LifecycleMsg) {
         let Page { session, overlay, .. } = &mut self.page;
-        let setup = &session.setup;
+        let address = &session.address;
         match msg {
             LifecycleMsg::Reset { .. } if matches!(session.origin, Origin::Figure(_)) => {
                 self.reset_figure();
@@ -45,7 +45,7 @@ impl Model {
                 // A scenario's script may have changed the settings.
                 let uses_url = use_url_settings || session.origin.is_scripted();
                 let settings =
-                    if uses_url { session.setup.settings } else { session.cluster().settings() };
+                    if uses_url { session.address.settings } else { session.cluster().settings() };
                 self.reset_cluster(settings);
             }
             LifecycleMsg::Replace(settings) => {
@@ -53,16 +53,16 @@ impl Model {
                 self.reset_cluster(*settings);
             }
             LifecycleMsg::KeepSettings => {
-                session.setup.settings = session.cluster().settings();
-                session.setup.is_new = false;
+                session.address.settings = session.cluster().settings();
+                session.address.is_new = false;
                 session.update_url();
             }
             LifecycleMsg::OpenAlternate => {
-                let url = setup.url(&setup.alternate_cluster_name(), setup.settings);
+                let url = address.url(&address.alternate_cluster_name(), address.settings);
                 self.request(Effect::Navigate(url));
             }
             LifecycleMsg::OpenPlainUrl => {
-                let url = setup.url(&setup.named, default_settings());
+                let url = address.url(&address.named, default_settings());
                 self.request(Effect::Navigate(url));
             }
             LifecycleMsg::TakeOver => opening::open(session, true),
@@ -110,7 +110,7 @@ impl Model {
         if let (Purpose::Copy(actions), Some(settings)) =
             (purpose, session.settings_for_continuation())
         {
-            let url = session.setup.without_challenge().with_real_disks().url(cluster, settings);
+            let url = session.address.without_challenge().with_real_disks().url(cluster, settings);
             self.navigate(url);
             self.defer(actions);
         }

@@ -244,7 +244,7 @@ fn generated_cluster_name_is_written_to_url() {
         };
         let mut effects = receive(&mut model, message);
         assert_eq!(effects.remove(0), Effect::send(ToConductor::Run(Run::AutoSpeed)));
-        (effects, model.session.setup.is_new)
+        (effects, model.session.address.is_new)
     };
     let url = |text: &str| vec![Effect::ReplaceUrl(text.to_owned())];
     let chosen = open("cluster=new&stores=3", "cluster-4", false);

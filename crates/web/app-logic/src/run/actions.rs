@@ -81,7 +81,7 @@ impl Session {
     /// Asks for a new cluster on copies of the stores' disks at the displayed moment.
     pub(crate) fn request_real_disks(&mut self) {
         if let Some(settings) = self.settings_for_continuation() {
-            let stem = self.setup.cluster_name_prefix();
+            let stem = self.address.cluster_name_prefix();
             let job = ReplayJob::OnRealDisks {
                 stem,
                 settings: Box::new(settings),

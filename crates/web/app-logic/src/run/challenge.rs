@@ -34,7 +34,7 @@ impl Session {
 
     /// Whether the reader is meant to act, because they have a goal or specific permissions.
     pub(crate) fn invites_action(&self) -> bool {
-        let allowed = self.setup.options.allowed.as_ref();
+        let allowed = self.address.allowed.as_ref();
         self.is_challenge() || allowed.is_some_and(|allowed| !allowed.is_empty())
     }
 
@@ -53,7 +53,7 @@ impl Session {
     /// Whether a challenge on this cluster can continue from a recording.
     pub fn can_restore_moves(&self) -> bool {
         let is_disposable = self.setup.embed || matches!(self.setup.content, Content::Challenge(_));
-        is_disposable && self.setup.is_simulated() && self.origin.lesson().is_none()
+        is_disposable && self.is_simulated() && self.origin.lesson().is_none()
     }
 
     pub fn can_undo(&self) -> bool {
@@ -72,16 +72,18 @@ impl Session {
     /// The challenge, as the submission checker needs it. Returns `None` unless it starts from a
     /// file or a recording, which are the only ways to give it a bug.
     pub(crate) fn challenge_task(&self) -> Option<Box<Task>> {
-        let options = &self.setup.options;
-        let at =
-            options.at.map(|at| format!("{}.{:06}", at.get() / 1_000_000, at.get() % 1_000_000));
+        let at = self
+            .setup
+            .options
+            .at
+            .map(|at| format!("{}.{:06}", at.get() / 1_000_000, at.get() % 1_000_000));
         let region = self.deferred.region.map(|region| region.get().to_string());
         let query = url_param("at", at.as_deref()) + &url_param("region", region.as_deref());
         let mut task = Task {
             embed: format!("?{query}"),
             file: None,
             goal: self.goal.clone()?,
-            allow: options.allow_parameter().unwrap_or_default().replace('+', " "),
+            allow: self.address.allow_parameter().unwrap_or_default().replace('+', " "),
         };
         if let Origin::Recording(run) = &self.origin {
             task.embed += &encode_fragment(run);

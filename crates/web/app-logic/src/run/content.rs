@@ -23,9 +23,10 @@ const GALLERY_FIGURES: [&str; 8] = [
 pub(super) const CHALLENGE_CLUSTER: &str = "challenge";
 
 /// What the page's cluster is for.
-#[derive(Debug, Clone, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub enum Content {
     /// The user's own cluster, or an embed without prepared content.
+    #[default]
     Cluster,
     /// A copy of another run, which the browser has saved under the cluster's name.
     Copy,
@@ -96,7 +97,7 @@ impl Setup {
 
     /// Decides on the content once all parameters are known. `link` is from the URL's fragment.
     pub(super) fn select_content(&mut self, link: Option<Vec<u8>>) {
-        let is_challenge = !self.embed && self.named.as_str() == CHALLENGE_CLUSTER;
+        let is_challenge = !self.embed && self.address.named.as_str() == CHALLENGE_CLUSTER;
         if !is_challenge && let Some(payload) = link {
             self.run = Some(NamedRun::Run(OtherRun::Recording(payload)));
         }
@@ -110,7 +111,7 @@ impl Setup {
             Some(NamedRun::Recording(url)) => Content::Recording(url),
             Some(NamedRun::Run(OtherRun::Recording(payload))) => Content::Link(payload),
             Some(NamedRun::Run(OtherRun::BuiltIn(id))) => Content::Scenario(id),
-            _ if !self.embed && self.named.is_copy() => Content::Copy,
+            _ if !self.embed && self.address.named.is_copy() => Content::Copy,
             _ => Content::Cluster,
         };
     }

@@ -20,6 +20,7 @@ use crate::{
         queries::Queries,
         setup::{Setup, SetupError},
         time::TimeControl,
+        url::Address,
     },
 };
 
@@ -119,8 +120,9 @@ pub(crate) enum SessionChange {
 /// The cluster that the conductor runs, and what the page displays instead of it or on top of it.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Session {
-    /// The parsed URL parameters.
-    pub setup: Setup,
+    /// The URL with which the session was opened.
+    pub setup: Rc<Setup>,
+    pub address: Address,
     /// The state of the connection to the conductor.
     pub phase: Phase,
     pub storage: Storage,
@@ -155,10 +157,10 @@ pub struct Session {
 impl Session {
     /// The session of a page that has just loaded.
     pub fn new(setup: Setup) -> Self {
-        let Setup { content, run, goal, embed, errors, .. } = setup.clone();
-        let Options { at, region, view, .. } = setup.options;
+        let Setup { content, run, goal, embed, address, errors, options } = setup.clone();
+        let Options { at, region, view, .. } = options;
         let deferred = Deferred { run, at, view, region, ..Deferred::default() };
-        let mut session = Self { setup, goal, deferred, ..Self::default() };
+        let mut session = Self { setup: setup.into(), address, goal, deferred, ..Self::default() };
         session.origin = Origin::of_url(&session);
         if !embed && matches!(content, Content::Lesson(_) | Content::Challenge(_) | Content::Copy) {
             session.displayed = Displayed::Sandbox(Sandbox::default());
@@ -268,8 +270,8 @@ impl Session {
     pub fn cluster(&self) -> Cluster<'_> {
         Cluster {
             frame: self.frame().map(Rc::as_ref),
-            initial_settings: &self.setup.settings,
-            may_partition: self.setup.options.allows(Permission::Partition),
+            initial_settings: &self.address.settings,
+            may_partition: self.address.allows(Permission::Partition),
             pending: &self.pending,
             late_stores: &self.history().late_stores,
         }

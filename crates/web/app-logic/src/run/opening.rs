@@ -205,7 +205,7 @@ impl Session {
 
 /// An embed shows a run with stages in the player. A goal or a stop condition needs a running
 /// cluster instead.
-const fn prefers_figure(session: &Session) -> bool {
+fn prefers_figure(session: &Session) -> bool {
     session.setup.embed && !session.is_challenge() && session.setup.options.until.is_none()
 }
 
@@ -214,9 +214,9 @@ pub(crate) fn on_loaded(session: &mut Session) -> bool {
     if session.setup.content == Content::Submissions || session.phase == Phase::BadUrl {
         return false;
     }
-    if session.setup.cluster.as_str() == UNSAVED_COPY {
+    if session.address.cluster.as_str() == UNSAVED_COPY {
         // The copy ended with the page that made it.
-        session.effects.push(Effect::ReplaceUrl(session.setup.lesson_url(None)));
+        session.effects.push(Effect::ReplaceUrl(session.address.lesson_url(None)));
         session.go_home();
         return false;
     }
@@ -230,7 +230,7 @@ pub(crate) fn worker_role(session: &Session) -> &'static str {
     match &session.origin {
         origin if origin.is_foreign() || session.resumed.is_some() => "continued",
         Origin::Copy | Origin::Figure(OtherRun::BuiltIn(_)) => "continued",
-        _ if session.setup.is_simulated() => "simulated",
+        _ if session.is_simulated() => "simulated",
         _ => "conductor",
     }
 }
@@ -261,8 +261,8 @@ pub(crate) fn open(session: &mut Session, take_over: bool) {
         (None, _) => None,
     };
     session.send(ToConductor::Open {
-        cluster: session.setup.cluster.clone(),
-        settings: session.setup.settings,
+        cluster: session.address.cluster.clone(),
+        settings: session.address.settings,
         take_over,
         is_paused: starts_paused(session),
         recording,
@@ -291,10 +291,9 @@ pub(crate) fn on_file(session: &mut Session, file: Option<ScenarioFile>) {
     };
     // The URL takes precedence over the file.
     session.goal = session.goal.take().or(file.goal.clone());
-    let options = &mut session.setup.options;
-    options.allowed = options.allowed.take().or(file.allowed.clone());
+    session.address.allowed = session.address.allowed.take().or(file.allowed.clone());
     if let Some(script) = file.script.clone() {
-        session.setup.settings = script.settings;
+        session.address.settings = script.settings;
         session.origin = if prefers_figure(session) && script.stages.len() > 1 {
             Origin::Figure(OtherRun::Scenario(file.text.clone()))
         } else {
@@ -302,7 +301,7 @@ pub(crate) fn on_file(session: &mut Session, file: Option<ScenarioFile>) {
         };
         session.file = Some(Rc::new(file));
     } else {
-        session.origin = Origin::Lesson { id: url, step: options.step };
+        session.origin = Origin::Lesson { id: url, step: session.setup.options.step };
     }
     open(session, false);
 }
@@ -310,7 +309,7 @@ pub(crate) fn on_file(session: &mut Session, file: Option<ScenarioFile>) {
 /// Opens an embed's cluster with the built-in scenario in `text`.
 pub(crate) fn on_scenario(session: &mut Session, text: &str) {
     if let Some(script) = ScenarioScript::parse(text) {
-        session.setup.settings = script.settings;
+        session.address.settings = script.settings;
         session.origin = Origin::Script(script);
     } else {
         session.origin = Origin::Cluster;
@@ -343,18 +342,18 @@ pub(crate) fn on_recording(session: &mut Session, result: Result<Vec<u8>, FetchE
 /// Another tab has the cluster. An embed tries its next one. A page that only plays a run, such as
 /// a share link, makes do with a cluster in memory.
 pub(crate) fn on_open_elsewhere(session: &mut Session) {
-    if session.setup.advance_embed_slot() {
+    if session.address.advance_embed_slot() {
         return session.restart_worker();
     }
-    let is_saved = session.origin == Origin::Copy || !session.setup.is_simulated();
+    let is_saved = session.origin == Origin::Copy || !session.is_simulated();
     if session.deferred.run.is_none() || !is_saved {
         session.phase = Phase::Elsewhere;
         return;
     }
-    session.setup.simulated = Some(true);
+    session.address.simulated = Some(true);
     if session.origin == Origin::Copy {
         session.origin = Origin::Cluster;
-        session.setup.cluster = known_name(DEFAULT_CLUSTER);
+        session.address.cluster = known_name(DEFAULT_CLUSTER);
     }
     session.restart_worker();
 }
@@ -479,9 +478,8 @@ fn start(session: &mut Session) {
         None => Run::Play,
     };
     // Any other cluster has been running since it opened.
-    let may_be_paused =
-        session.setup.embed || session.can_restore_moves() || starts_paused(session);
-    if run != Run::Play || may_be_paused {
+    let may_replay = session.setup.embed || matches!(session.setup.content, Content::Challenge(_));
+    if run != Run::Play || may_replay || starts_paused(session) {
         session.run_when_visible(run);
     }
 }
@@ -489,11 +487,11 @@ fn start(session: &mut Session) {
 /// Wipes every disk, and returns the cluster to its origin with `settings`.
 pub(crate) fn reset(session: &mut Session, settings: Settings) {
     session.opening = Opening::Connecting;
-    session.setup.settings = settings;
+    session.address.settings = settings;
     session.saved_moves = None;
     session.deferred.restored = None;
     let has_url_settings =
-        !session.setup.url_settings.is_empty() || std::mem::take(&mut session.setup.is_new);
+        !session.address.url_settings.is_empty() || std::mem::take(&mut session.address.is_new);
     if session.resumed == Some(Resumed::Moves) {
         // The current worker would replay the saved run again.
         return resume(session, None);

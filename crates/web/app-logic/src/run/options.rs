@@ -122,8 +122,6 @@ pub struct Options {
     /// Whether the page takes the cluster over from another tab. Set by the link that opens an
     /// embed in its own tab.
     pub take_over: bool,
-    /// What the reader and the host page may do. `None` allows everything.
-    pub allowed: Option<Vec<Permission>>,
 }
 
 impl Options {
@@ -140,12 +138,7 @@ impl Options {
     /// The value of the `show` parameter, or `None` for the default parts.
     #[must_use]
     pub fn show_parameter(&self) -> Option<String> {
-        let names: Vec<&str> = PARTS
-            .iter()
-            .filter(|(_, part)| self.parts.contains(part))
-            .map(|(name, _)| *name)
-            .collect();
-        (!names.is_empty()).then(|| names.join("+"))
+        join_names(&PARTS, &self.parts)
     }
 }
 
@@ -170,10 +163,12 @@ impl Setup {
             "allow" => {
                 let allowed =
                     self.parse(name, text, Permission::parse_list, permission::VALID_NAMES);
-                self.options.allowed = Some(allowed.unwrap_or_default());
+                self.address.allowed = Some(allowed.unwrap_or_default());
             }
             "symptom" => self.options.symptom = Some(text.to_owned()),
-            "theme" => self.theme = self.parse(name, text, Theme::from_name, "auto, light, dark"),
+            "theme" => {
+                self.address.theme = self.parse(name, text, Theme::from_name, "auto, light, dark")
+            }
             "title" if text.is_empty() => self.options.title = None,
             "title" => self.options.title = Some(truncate(text, MAX_TEXT_CHARS)),
             "caption" => self.options.caption = Some(truncate(text, MAX_TEXT_CHARS)),
@@ -234,8 +229,14 @@ fn parse_position(text: &str) -> Option<usize> {
 }
 
 pub(super) fn lookup_by_name<T: Copy>(all: &[(&str, T)], name: &str) -> Option<T> {
-    let found = all.iter().find(|(known, _)| *known == name);
-    found.map(|(_, value)| *value)
+    all.iter().find(|(known, _)| *known == name).map(|(_, value)| *value)
+}
+
+/// The names of the `chosen` values as a URL parameter, or `None` if there are none.
+pub(super) fn join_names<T: PartialEq>(all: &[(&str, T)], chosen: &[T]) -> Option<String> {
+    let named = all.iter().filter(|(_, value)| chosen.contains(value));
+    let names: Vec<&str> = named.map(|(name, _)| *name).collect();
+    (!names.is_empty()).then(|| names.join("+"))
 }
 
 /// Looks up a space-separated list of names. Returns `None` if it is empty or a name is unknown.
@@ -353,7 +354,7 @@ mod tests {
             assert_eq!(errors.len(), 1, "{text}: {errors:?}");
         }
         // An attribute without a value enables the setting.
-        assert!(url("pre_vote=").settings.pre_vote.or(false));
+        assert!(url("pre_vote=").address.settings.pre_vote.or(false));
         assert_eq!(url("utm_source=a&utm_source=b").errors, []);
     }
 

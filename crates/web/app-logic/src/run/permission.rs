@@ -5,9 +5,9 @@ use frames::{
     permission::{NONE, PERMISSIONS, Permission},
 };
 
-use crate::run::{Session, options::Options};
+use crate::run::{Session, options::join_names, url::Address};
 
-impl Options {
+impl Address {
     /// Whether the `allow` parameter grants `permission`.
     #[must_use]
     pub fn allows(&self, permission: Permission) -> bool {
@@ -17,13 +17,7 @@ impl Options {
     /// The value of the `allow` parameter, or `None` if everything is allowed.
     #[must_use]
     pub fn allow_parameter(&self) -> Option<String> {
-        let allowed = self.allowed.as_ref()?;
-        let names: Vec<&str> = PERMISSIONS
-            .iter()
-            .filter(|(_, permission)| allowed.contains(permission))
-            .map(|(name, _)| *name)
-            .collect();
-        Some(if names.is_empty() { NONE.to_owned() } else { names.join("+") })
+        Some(join_names(&PERMISSIONS, self.allowed.as_ref()?).unwrap_or_else(|| NONE.to_owned()))
     }
 }
 
@@ -31,7 +25,7 @@ impl Session {
     /// Whether the `allow` parameter permits `action`.
     #[must_use]
     pub fn allows(&self, action: &Action) -> bool {
-        self.setup.options.allows(action.permission())
+        self.address.allows(action.permission())
     }
 }
 
@@ -57,7 +51,7 @@ mod tests {
 
     fn page_allowing(allowed: &[Permission]) -> Model {
         let mut model = open_page(frame(1_000));
-        model.session.setup.options.allowed = Some(allowed.to_vec());
+        model.session.address.allowed = Some(allowed.to_vec());
         model
     }
 
@@ -110,7 +104,7 @@ mod tests {
     #[test]
     fn host_page_has_same_permissions_as_reader() {
         let mut model = page_allowing(&[Permission::Crash]);
-        model.session.setup.embed = true;
+        crate::testing::setup_mut(&mut model).embed = true;
         // Lets the embed report that it is ready.
         model.update(Event::Refresh, 0.0);
         let mut request = |action: Action| {
@@ -135,9 +129,9 @@ mod tests {
     fn allow_parameter_is_parsed() {
         let parse = |text: &str| Setup::from_query(&format!("allow={text}"));
         let setup = parse("restart crash");
-        assert_eq!(setup.options.allow_parameter().as_deref(), Some("crash+restart"));
-        assert_eq!(parse("none").options.allowed, Some(Vec::new()));
-        assert_eq!(Setup::default().options.allow_parameter(), None);
+        assert_eq!(setup.address.allow_parameter().as_deref(), Some("crash+restart"));
+        assert_eq!(parse("none").address.allowed, Some(Vec::new()));
+        assert_eq!(Setup::default().address.allow_parameter(), None);
         // A misspelled name is an error, so it never grants extra permissions.
         assert_eq!(parse("crash restrat").errors.len(), 1);
     }

@@ -30,7 +30,7 @@ pub fn opens_sandbox(query: &str) -> bool {
 
 impl Session {
     /// Whether there is a way back to the user's own cluster. An embed has only its one run.
-    pub const fn is_away(&self) -> bool {
+    pub fn is_away(&self) -> bool {
         !self.setup.embed && !matches!(self.displayed, Displayed::Live)
     }
 
@@ -65,7 +65,7 @@ impl Session {
             return None;
         }
         self.pause_cluster();
-        self.effects.push(Effect::ParkWorker(self.setup.cluster.clone()));
+        self.effects.push(Effect::ParkWorker(self.address.cluster.clone()));
         let session = Self { effects: Vec::new(), changes: Vec::new(), ..self.clone() };
         Some(Box::new(Home { session, resumes }))
     }
@@ -96,13 +96,13 @@ impl Session {
     fn leave_sandbox(&mut self, home: Option<Box<Home>>) {
         self.effects.push(Effect::StopLessonWorker);
         let Some(home) = home else {
-            let url = self.setup.lesson_url(None);
+            let url = self.address.lesson_url(None);
             self.switch_to(Self::new(Setup::from_query(&url)));
             self.effects.extend([Effect::PushUrl(url), Effect::StartWorker]);
             return;
         };
         self.switch_to(home.session);
-        let url = self.setup.url(&self.setup.named, self.setup.settings);
+        let url = self.address.url(&self.address.named, self.address.settings);
         self.effects.extend([Effect::PushUrl(url), Effect::UnparkWorker]);
         if home.resumes {
             self.run(Run::Play);
@@ -112,8 +112,8 @@ impl Session {
     fn switch_to(&mut self, mut other: Self) {
         other.effects = std::mem::take(&mut self.effects);
         // The user may have changed these since the other session was created.
-        other.setup.lang = self.setup.lang;
-        other.setup.theme = self.setup.theme;
+        other.address.lang = self.address.lang;
+        other.address.theme = self.address.theme;
         other.download_problem = self.download_problem.take();
         other.changes = std::mem::take(&mut self.changes);
         other.changes.extend([SessionChange::Cluster, SessionChange::Run]);

@@ -2,7 +2,7 @@
 
 use protocol::{ClusterName, DiskKind, Notice, StorageUse};
 
-use crate::run::{Origin, Session, notices::PageNotice, opening::Resumed};
+use crate::run::{Content, Origin, Session, notices::PageNotice, opening::Resumed};
 
 /// Where the cluster is stored.
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -19,13 +19,23 @@ pub struct Storage {
 }
 
 impl Session {
+    /// Whether the whole cluster runs in one worker with in-memory disks. Prepared content resets
+    /// its cluster without asking, so it gets no real disks, whatever the URL asks for.
+    pub(crate) fn is_simulated(&self) -> bool {
+        match &self.setup.content {
+            Content::Copy | Content::Lesson(_) | Content::Scenario(_) | Content::File(_) => true,
+            Content::Challenge(file) if file.is_some() || self.setup.goal.is_some() => true,
+            _ => self.address.simulated.unwrap_or(self.setup.embed),
+        }
+    }
+
     /// Whether the cluster is persisted in browser storage and therefore survives a reload.
     #[must_use]
     pub fn is_cluster_persisted(&self) -> bool {
         match self.storage.disks {
             Some(DiskKind::Memory { .. }) => false,
             _ if self.origin == Origin::Copy => !self.is_unsaved_copy(),
-            _ => !self.setup.is_simulated(),
+            _ => !self.is_simulated(),
         }
     }
 

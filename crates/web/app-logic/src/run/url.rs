@@ -3,9 +3,12 @@
 
 use std::fmt::Display;
 
-use frames::Frame;
+use frames::{Frame, permission::Permission};
 use protocol::ClusterName;
-use types::{id::RegionId, settings::SettingSpec};
+use types::{
+    id::RegionId,
+    settings::{SettingSpec, Settings},
+};
 
 use crate::{
     Effect,
@@ -14,26 +17,81 @@ use crate::{
         Content, Origin, Phase, Session,
         content::CHALLENGE_CLUSTER,
         notices::PageNotice,
-        options::Options,
-        setup::{Setup, SetupError, default_settings, known_name},
+        setup::{
+            DEFAULT_CLUSTER, SetupError, default_settings, known_name, placeholder_cluster_name,
+            url,
+        },
     },
 };
+
+/// The URL parameters that follow the page while it runs, and that its links pass on.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct Address {
+    /// The cluster to open.
+    pub cluster: ClusterName,
+    /// The cluster named in the URL. An embed opens its own cluster, with a name derived from this
+    /// one.
+    pub named: ClusterName,
+    /// The settings for a new cluster. A scenario has its own.
+    pub settings: Settings,
+    /// The names of the settings given in the URL.
+    pub url_settings: Vec<&'static str>,
+    /// Whether the cluster is simulated, if the URL specifies it.
+    pub simulated: Option<bool>,
+    /// Whether the URL asks for a new cluster. If the name is already taken, the page asks the user
+    /// what to do.
+    pub is_new: bool,
+    /// What the reader and the host page may do, according to the URL or else its file. `None`
+    /// allows everything.
+    pub allowed: Option<Vec<Permission>>,
+    /// Whether test hooks are enabled.
+    pub hooks: bool,
+    /// The language, if the URL specifies it.
+    pub lang: Option<Lang>,
+    /// The theme, if the URL specifies it.
+    pub theme: Option<Theme>,
+    /// Whether the links lead to an embed.
+    pub(crate) embed: bool,
+    /// The value of the `show` parameter.
+    pub(super) show: Option<String>,
+}
+
+impl Default for Address {
+    fn default() -> Self {
+        Self {
+            cluster: known_name(DEFAULT_CLUSTER),
+            named: known_name(DEFAULT_CLUSTER),
+            settings: default_settings(),
+            url_settings: Vec::new(),
+            simulated: None,
+            is_new: false,
+            allowed: None,
+            hooks: false,
+            lang: None,
+            theme: None,
+            embed: false,
+            show: None,
+        }
+    }
+}
 
 impl Session {
     /// Updates the URL so that a reload keeps the user's choices. An embed's URL is left unchanged
     /// because it identifies the embed's cluster.
     pub(crate) fn update_url(&mut self) {
-        let setup = &self.setup;
+        let Self { setup, address, .. } = &*self;
         if setup.embed {
             return;
         }
-        let cluster = setup.url(&setup.named, setup.settings);
+        let cluster = address.url(&address.named, address.settings);
         let url = match (&setup.content, &self.origin) {
             (_, Origin::Lesson { id, step }) => {
-                cluster + &url_param("lesson", Some(id)) + &setup.lesson_position(*step)
+                cluster
+                    + &url_param("lesson", Some(id))
+                    + &lesson_position(*step, setup.options.path)
             }
             (Content::Challenge(Some(file)), Origin::Script(_)) => {
-                setup.challenge_url(file, self.goal.as_deref())
+                address.challenge_url(file, self.goal.as_deref())
             }
             _ => cluster,
         };
@@ -42,9 +100,9 @@ impl Session {
 
     /// Updates a setting in the URL after the user changed it, if the URL names that setting.
     pub(crate) fn update_url_setting(&mut self, name: &str, value: u64) {
-        if self.setup.url_settings.contains(&name)
+        if self.address.url_settings.contains(&name)
             && let Ok(spec) = SettingSpec::by_name(name)
-            && spec.set(&mut self.setup.settings, value).is_ok()
+            && spec.set(&mut self.address.settings, value).is_ok()
         {
             self.update_url();
         }
@@ -52,10 +110,10 @@ impl Session {
 
     /// Updates the language and the theme in the URL, if it names them.
     pub(crate) fn update_url_appearance(&mut self, lang: Lang, theme: Theme) {
-        let setup = &mut self.setup;
-        let named = (setup.lang.and(Some(lang)), setup.theme.and(Some(theme)));
-        if named != (setup.lang, setup.theme) {
-            (setup.lang, setup.theme) = named;
+        let address = &mut self.address;
+        let named = (address.lang.and(Some(lang)), address.theme.and(Some(theme)));
+        if named != (address.lang, address.theme) {
+            (address.lang, address.theme) = named;
             self.update_url();
         }
     }
@@ -63,13 +121,13 @@ impl Session {
     /// Writes the name that the conductor chose for a new cluster to the URL, so that a reload
     /// opens the same cluster.
     pub(crate) fn set_cluster_name(&mut self, cluster: ClusterName) {
-        let is_chosen = self.setup.cluster != cluster;
+        let is_chosen = self.address.cluster != cluster;
         if is_chosen {
-            self.setup.named = cluster.clone();
-            self.setup.cluster = cluster;
+            self.address.named = cluster.clone();
+            self.address.cluster = cluster;
         }
-        let is_created = self.setup.is_new && !self.storage.resumed;
-        self.setup.is_new &= !is_created;
+        let is_created = self.address.is_new && !self.storage.resumed;
+        self.address.is_new &= !is_created;
         if is_chosen || is_created {
             self.update_url();
         }
@@ -83,7 +141,7 @@ impl Session {
             Some(frame)
                 if self.storage.resumed && self.phase == Phase::Open && !self.setup.embed =>
             {
-                self.setup.ignored_settings(frame.settings)
+                self.address.ignored_settings(frame.settings)
             }
             _ => Vec::new(),
         }
@@ -109,13 +167,13 @@ impl Session {
         number: impl Display,
         choices: String,
     ) {
-        self.notify(PageNotice::Value(SetupError::Choice {
-            name: name.to_owned(),
-            text: number.to_string(),
-            choices,
-        }));
+        let error = SetupError::Choice { name: name.to_owned(), text: number.to_string(), choices };
+        self.notify(PageNotice::Value(error));
     }
 }
+
+/// The values of the parameter `disks`, and whether they mean simulated ones.
+pub(super) const DISKS: [(&str, bool); 2] = [("real", false), ("simulated", true)];
 
 /// Placeholder URL for the file that the user last dropped or selected.
 pub const LOCAL_FILE_URL: &str = "own";
@@ -142,22 +200,115 @@ pub(crate) fn url_param(name: &str, value: Option<&str>) -> String {
     text
 }
 
-/// Formats an index as a parameter that counts from 1.
-fn position_parameter(name: &str, index: Option<usize>) -> String {
-    url_param(name, index.map(|index| index.saturating_add(1).to_string()).as_deref())
+/// The parameters that open a lesson at `step`, on a learning path. Both count from 0.
+pub(crate) fn lesson_position(step: usize, path: Option<usize>) -> String {
+    let number = |index: usize| index.saturating_add(1).to_string();
+    let step = Some(step).filter(|step| *step > 0).map(number);
+    url_param("step", step.as_deref()) + &url_param("path", path.map(number).as_deref())
 }
 
-impl Setup {
+impl Address {
+    /// The cluster to open. An embed's name includes a hash of the settings, so that it does not
+    /// collide with the clusters of full pages or of embeds with other settings.
+    pub(super) fn resolve_cluster(&self) -> ClusterName {
+        // The conductor generates `embed-2` and so on. Any other name may be a user's cluster.
+        let is_chosen = self.named.as_str().split_once('-').is_some_and(|(prefix, number)| {
+            prefix == EMBED_PREFIX && number.parse::<u32>().is_ok()
+        });
+        if self.embed && !is_chosen {
+            hashed_name(EMBED_PREFIX, &url(self.named.as_str(), self.settings))
+        } else {
+            self.named.clone()
+        }
+    }
+
+    /// The name prefix for new clusters that are copied from a past state on this page.
+    #[must_use]
+    pub fn cluster_name_prefix(&self) -> ClusterName {
+        known_name(if self.embed { EMBED_PREFIX } else { "cluster" })
+    }
+
+    /// Returns a copy of this address that uses real disks instead of simulated ones.
+    #[must_use]
+    pub fn with_real_disks(&self) -> Self {
+        Self { simulated: self.embed.then_some(false), ..self.clone() }
+    }
+
+    /// The URL that opens `cluster` with `settings` and keeps the page's other options, such as the
+    /// language and theme. Omits invalid parameters.
+    #[must_use]
+    pub fn url(&self, cluster: &ClusterName, settings: Settings) -> String {
+        let mut text = url(cluster.as_str(), settings);
+        let allow = self.allow_parameter();
+        let parameters = [
+            ("embed", self.embed.then_some("1")),
+            ("disks", self.simulated.map(|is_simulated| DISKS[usize::from(is_simulated)].0)),
+            ("lang", self.lang.map(Lang::tag)),
+            ("theme", self.theme.map(Theme::name)),
+            ("hooks", self.hooks.then_some("1")),
+            ("allow", allow.as_deref()),
+            ("show", self.show.as_deref()),
+        ];
+        for (name, value) in parameters {
+            text.extend(value.map(|value| format!("&{name}={value}")));
+        }
+        text
+    }
+
+    /// The URL of a lesson, or of the default cluster for `None`. Lessons restart their cluster, so
+    /// they use a separate one.
+    #[must_use]
+    pub fn lesson_url(&self, lesson: Option<&str>) -> String {
+        let cluster = known_name(if lesson.is_some() { "lesson" } else { DEFAULT_CLUSTER });
+        self.without_challenge().url(&cluster, default_settings()) + &url_param("lesson", lesson)
+    }
+
+    /// The settings in the URL that differ from `in_force`, with their values from the URL.
+    #[must_use]
+    pub fn ignored_settings(&self, in_force: Settings) -> Vec<(&'static SettingSpec, u64)> {
+        self.url_settings
+            .iter()
+            .filter_map(|name| {
+                let spec = SettingSpec::by_name(name).ok()?;
+                let value = self.settings.get(name)?;
+                (in_force.get(name) != Some(value)).then_some((spec, value))
+            })
+            .collect()
+    }
+
+    /// The cluster name to use if the named cluster cannot be opened with the URL's settings. The
+    /// same URL always yields the same name.
+    #[must_use]
+    pub fn alternate_cluster_name(&self) -> ClusterName {
+        if self.is_new {
+            return placeholder_cluster_name();
+        }
+        let text = url(self.named.as_str(), self.settings);
+        let text = text.trim_start_matches("?cluster=");
+        let name = text.replace(|ch: char| !ch.is_ascii_alphanumeric(), "-");
+        ClusterName::try_from(name).unwrap_or_else(|_| hashed_name("cluster", text))
+    }
+
+    /// Switches an embed to the next numbered cluster name, for use when the current cluster is
+    /// already open elsewhere. Returns `false` if no name is left.
+    pub fn advance_embed_slot(&mut self) -> bool {
+        if !self.embed {
+            return false;
+        }
+        let name = self.cluster.as_str();
+        let (stem, slot) = name.rsplit_once("-at-").unwrap_or((name, "1"));
+        let next = slot.parse::<u32>().unwrap_or(1) + 1;
+        match ClusterName::try_from(format!("{stem}-at-{next}")) {
+            Ok(cluster) if next <= MAX_EMBED_SLOTS => self.cluster = cluster,
+            _ => return false,
+        }
+        true
+    }
+
     /// The URL of a lesson as part of the learning path with the 0-based index `path`.
     #[must_use]
     pub fn lesson_url_on_path(&self, lesson: &str, path: Option<usize>) -> String {
-        self.lesson_url(Some(lesson)) + &position_parameter("path", path)
-    }
-
-    /// The parameters that open a lesson at `step`, on the URL's learning path.
-    pub(crate) fn lesson_position(&self, step: usize) -> String {
-        position_parameter("step", Some(step).filter(|step| *step > 0))
-            + &position_parameter("path", self.options.path)
+        self.lesson_url(Some(lesson)) + &lesson_position(0, path)
     }
 
     /// The URL of *Run your own Raft*. That page reads the saved language and theme itself, so only
@@ -172,18 +323,33 @@ impl Setup {
     /// The URL that opens the challenge in `file`. A `goal` replaces that of the file.
     #[must_use]
     pub fn challenge_url(&self, file: &str, goal: Option<&str>) -> String {
-        let setup = Self { simulated: Some(true), ..self.clone() };
-        let url = setup.url(&known_name(CHALLENGE_CLUSTER), default_settings());
+        let address = Self { simulated: Some(true), ..self.clone() };
+        let url = address.url(&known_name(CHALLENGE_CLUSTER), default_settings());
         url + &url_param("scenario", Some(file)) + &url_param("goal", goal)
     }
 
-    /// Returns a copy of this setup without the options that belong to a challenge.
+    /// Returns a copy of this address without the options that belong to a challenge.
     #[must_use]
     pub fn without_challenge(&self) -> Self {
         if self.named.as_str() == CHALLENGE_CLUSTER {
-            Self { simulated: None, options: Options::default(), ..self.clone() }
+            Self { simulated: None, allowed: None, show: None, ..self.clone() }
         } else {
             self.clone()
         }
     }
+}
+
+/// Maximum number of embeds with the same URL that can be open at once.
+const MAX_EMBED_SLOTS: u32 = 16;
+
+/// The name prefix of embed clusters.
+const EMBED_PREFIX: &str = "embed";
+
+/// Builds a cluster name from `stem` and the hash of `text`.
+fn hashed_name(stem: &str, text: &str) -> ClusterName {
+    // FNV-1a is short and gives the same hash in every build.
+    let hash = text
+        .bytes()
+        .fold(0x811c_9dc5_u32, |hash, byte| (hash ^ u32::from(byte)).wrapping_mul(0x0100_0193));
+    known_name(&format!("{stem}-{hash:08x}"))
 }

@@ -39,7 +39,7 @@ fn attributes(model: &Page) -> [(&'static str, String); 8] {
         ("data-route", Route::of(model).name()),
         ("data-phase", model.session.phase.name()),
         ("data-time", if model.session.is_running() { "running" } else { "paused" }),
-        ("data-cluster", model.session.setup.cluster.as_str()),
+        ("data-cluster", model.session.address.cluster.as_str()),
         ("data-disks", model.session.storage.disks.as_ref().map_or("", variants::disk_kind_name)),
     ]
     .map(|(name, value)| (name, value.to_owned()))

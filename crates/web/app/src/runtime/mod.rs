@@ -96,7 +96,7 @@ impl Runtime {
 
     fn new(shared: SharedModel, inputs: Callback<Input>) -> Self {
         let events = inputs.reform(Input::Event);
-        let has_hooks = shared.read(|model| model.session.setup.hooks);
+        let has_hooks = shared.read(|model| model.session.address.hooks);
         let hooks = has_hooks.then(|| TestHooks::install(inputs.reform(Input::ToConductor)));
         let is_embed = shared.read(|model| model.session.setup.embed);
         Self {
@@ -173,7 +173,7 @@ impl Runtime {
     /// so a reload shows it. The user's cluster is still in memory.
     fn on_history_change(&mut self) {
         let url = browser::window().location().search().unwrap_or_default();
-        let cluster = Setup::from_query(&url).cluster;
+        let cluster = Setup::from_query(&url).address.cluster;
         let is_in_sandbox =
             self.shared.read(|model| matches!(model.session.displayed(), Displayed::Sandbox(_)));
         if is_in_sandbox && self.parked.as_ref().is_some_and(|parked| parked.cluster == cluster) {

@@ -44,12 +44,12 @@ pub fn initial_model() -> Model {
     // An embed must match its host page, and most pages are light whatever the reader prefers.
     let preferred =
         || if setup.embed { Some(Theme::Light) } else { Theme::from_name(&THEME.load()?) };
-    let theme = setup.theme.or_else(preferred).unwrap_or_default();
-    let lang = setup.lang.unwrap_or_else(storage::preferred_language);
+    let theme = setup.address.theme.or_else(preferred).unwrap_or_default();
+    let lang = setup.address.lang.unwrap_or_else(storage::preferred_language);
     let is_embed = setup.embed;
     // Tests see the guide only if they ask for it.
     let shows_guide =
-        setup.options.welcome.unwrap_or_else(|| !setup.hooks && GUIDE.load_flag(true));
+        setup.options.welcome.unwrap_or_else(|| !setup.address.hooks && GUIDE.load_flag(true));
 
     let appearance = Appearance { theme, lang, letters: LETTER_SHORTCUTS.load_flag(true) };
     let mut model = Model::new(setup, Preferences { appearance, shows_guide });

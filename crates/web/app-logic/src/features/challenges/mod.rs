@@ -19,7 +19,7 @@ use crate::{
         share::ShareMsg,
         side_panel::{SidePanelMsg, Tab},
     },
-    run::{Session, queries::Purpose, setup::Setup},
+    run::{Session, queries::Purpose, url::Address},
 };
 
 pub use self::view::{ChallengeState, ChallengeView, Milestone};
@@ -194,8 +194,8 @@ pub const fn shows_challenge(page: &Page) -> bool {
 }
 
 /// The URL of the built-in challenge `id`.
-pub fn challenge_url(setup: &Setup, id: &str) -> String {
-    setup.without_challenge().challenge_url(&file_address(id), None)
+pub fn challenge_url(address: &Address, id: &str) -> String {
+    address.without_challenge().challenge_url(&file_address(id), None)
 }
 
 #[cfg(test)]

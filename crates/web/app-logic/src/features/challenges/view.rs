@@ -90,7 +90,7 @@ impl ChallengeView {
             is_met: state == ChallengeState::Won || met_conditions.contains(&position),
         });
         let options = &session.setup.options;
-        let may_campaign = options.allows(Permission::Campaign);
+        let may_campaign = session.address.allows(Permission::Campaign);
         Some(Self {
             title: options
                 .title
@@ -118,5 +118,5 @@ impl ChallengeView {
 fn next_url(page: &Page, address: &str) -> Option<String> {
     let challenges = &page.lessons.index.as_ref()?.challenges;
     let next = challenges.iter().skip_while(|entry| file_address(&entry.id) != address).nth(1)?;
-    Some(challenge_url(&page.session.setup, &next.id))
+    Some(challenge_url(&page.session.address, &next.id))
 }

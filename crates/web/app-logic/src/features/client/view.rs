@@ -54,7 +54,7 @@ pub fn choices(field: Field, stores: &[StoreId]) -> Vec<Choice> {
 pub fn disabled_reason(page: &Page, kind: CommandKind) -> Option<Key> {
     if !page.session.is_open() {
         Some(key!("client-not-open"))
-    } else if !page.session.setup.options.allows(Permission::Client) {
+    } else if !page.session.address.allows(Permission::Client) {
         Some(key!("client-not-allowed"))
     } else if !page.client.supports(kind) {
         Some(key!("client-default-family-only"))

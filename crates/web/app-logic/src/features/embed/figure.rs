@@ -5,7 +5,11 @@ use protocol::{OtherRun, figure::Panel};
 use crate::{
     Msg, Page, commands,
     features::{challenges::shows_challenge, checks, lessons::shows_lesson, side_panel::Tab},
-    run::{Content, Opening, Origin, options::Part, setup::Setup, url::url_param},
+    run::{
+        Content, Opening, Origin,
+        options::Part,
+        url::{lesson_position, url_param},
+    },
     text::decimals::decimals,
 };
 
@@ -104,7 +108,7 @@ fn file_caption(page: &Page) -> Option<String> {
 
 /// What a figure's *Reset* button does. It asks first only if the reader has something to lose.
 pub fn reset_figure(page: &Page) -> Msg {
-    let has_nothing_to_lose = Figure::new(page).is_quiet() && page.session.setup.is_simulated();
+    let has_nothing_to_lose = Figure::new(page).is_quiet() && page.session.is_simulated();
     let command = commands::RESET.command();
     if has_nothing_to_lose { Msg::Confirm(command) } else { Msg::Run(command) }
 }
@@ -124,18 +128,19 @@ impl FullPage {
     #[must_use]
     pub fn new(page: &Page) -> Self {
         let session = &page.session;
-        let setup = Setup { embed: false, ..session.setup.clone() };
+        let (setup, mut address) = (&session.setup, session.address.clone());
+        address.embed = false;
         Self::Query(match (&setup.content, &session.origin) {
             (_, Origin::Lesson { id, step }) => {
-                setup.lesson_url(Some(id)) + &setup.lesson_position(*step)
+                address.lesson_url(Some(id)) + &lesson_position(*step, setup.options.path)
             }
             // The URL has no content, or that has failed to load.
             (_, Origin::Cluster) => {
-                setup.url(&setup.cluster, page.cluster().settings()) + "&take_over=1"
+                address.url(&address.cluster, page.cluster().settings()) + "&take_over=1"
             }
             (Content::Recording(url), _) => return Self::Run { recording: Some(url.clone()) },
             (_, Origin::Recording(_)) => return Self::Run { recording: None },
-            (Content::File(url), _) => setup.challenge_url(url, session.goal.as_deref()),
+            (Content::File(url), _) => address.challenge_url(url, session.goal.as_deref()),
             (Content::Scenario(id), _) => {
                 let at = setup.options.at.map(|at| decimals(at.get() as f64 / 1e6, 6));
                 format!("?scenario={id}{}", url_param("at", at.as_deref()))
@@ -170,11 +175,11 @@ mod tests {
     #[test]
     fn goal_or_permissions_add_the_toolbar() {
         let mut model = Model::default();
-        model.session.setup.options.allowed = Some(Vec::new());
+        model.session.address.allowed = Some(Vec::new());
         assert!(!Figure::new(&model).has_toolbar);
-        model.session.setup.options.allowed = Some(vec![Permission::Crash]);
+        model.session.address.allowed = Some(vec![Permission::Crash]);
         assert!(Figure::new(&model).has_toolbar);
-        model.session.setup.options.allowed = None;
+        model.session.address.allowed = None;
         model.session.goal = Some("leads(S3)".to_owned());
         assert!(Figure::new(&model).has_toolbar);
     }
@@ -182,7 +187,7 @@ mod tests {
     #[test]
     fn quiet_figure_ignores_keys_that_change_the_cluster() {
         let mut model = open_page(frame(1_000));
-        model.session.setup.embed = true;
+        crate::testing::setup_mut(&mut model).embed = true;
         let msg = |key: &str, model: &Model| {
             let key = key.to_owned();
             let press =
@@ -191,7 +196,7 @@ mod tests {
         };
         assert_eq!(msg("p", &model), None);
         assert_eq!(msg(" ", &model), Some(PlayerMsg::PlayOrPause.into()));
-        model.session.setup.options.parts = vec![Part::Stage, Part::Operations];
+        crate::testing::setup_mut(&mut model).options.parts = vec![Part::Stage, Part::Operations];
         assert!(msg("p", &model).is_some());
     }
 

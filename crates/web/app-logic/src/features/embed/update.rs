@@ -404,7 +404,7 @@ mod tests {
             stages = [{ caption = 'one' }, { caption = 'two', script = ['crash S1'] }]";
         let opened = sent(&model.update(Event::Scenario(text.to_owned()), 0.0));
         assert!(matches!(opened[..], [ToConductor::Open { is_paused: true, .. }]));
-        assert_eq!(model.session.setup.settings.stores, 3);
+        assert_eq!(model.session.address.settings.stores, 3);
         let script = ToConductor::Script {
             lines: vec!["campaign S1".to_owned()],
             sequel: vec!["crash S1".to_owned()],

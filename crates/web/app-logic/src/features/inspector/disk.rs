@@ -164,7 +164,7 @@ fn newest_log_rows(disk: &RowsView, shown: RegionId) -> &[RowView] {
 fn database_name(page: &Page, store: &StoreFrame) -> Option<String> {
     let session = &page.session;
     let is_real = session.storage.disks == Some(DiskKind::IndexedDb) && !session.shows_recording();
-    is_real.then(|| storage::store_storage_name(&session.setup.cluster, store.id))
+    is_real.then(|| storage::store_storage_name(&session.address.cluster, store.id))
 }
 
 fn disk_fields(store: &StoreFrame, disk: &RowsView) -> Vec<Field> {

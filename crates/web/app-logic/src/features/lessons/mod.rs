@@ -124,7 +124,7 @@ pub(crate) mod tests {
             identifiers: Default::default(),
         });
         for (path, next) in [(None, "second"), (Some(0), "third"), (Some(7), "second")] {
-            model.session.setup.options.path = path;
+            crate::testing::setup_mut(&mut model).options.path = path;
             assert_eq!(model.lessons.next_lesson(&model.session), Some(&entry(next)));
         }
     }

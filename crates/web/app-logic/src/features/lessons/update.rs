@@ -141,7 +141,7 @@ mod tests {
     fn lesson_named_in_url_starts_only_once() {
         let mut model = crate::testing::page_at_url("lesson=partition&step=3");
         let mut opened = || {
-            let cluster = model.session.setup.cluster.clone();
+            let cluster = model.session.address.cluster.clone();
             let message =
                 FromConductor::Opened { cluster, resumed: false, disks: DiskKind::IndexedDb };
             model.update(Event::Conductor(Box::new(message)), 0.0)
@@ -199,10 +199,10 @@ mod tests {
 
     #[test]
     fn lesson_url_names_separate_lesson_cluster() {
-        let setup = Setup::default();
-        let url = setup.lesson_url(Some("partition"));
+        let address = Setup::default().address;
+        let url = address.lesson_url(Some("partition"));
         assert!(url.starts_with("?cluster=lesson"), "{url}");
         assert!(url.ends_with("&lesson=partition"), "{url}");
-        assert!(!setup.lesson_url(None).contains("lesson"));
+        assert!(!address.lesson_url(None).contains("lesson"));
     }
 }

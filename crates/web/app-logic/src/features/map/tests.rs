@@ -95,8 +95,8 @@ fn chosen_mode_survives_reload() {
 #[test]
 fn figure_with_only_the_map_has_no_controls() {
     let mut model = open_page(two_regions());
-    model.session.setup.embed = true;
-    model.session.setup.options.parts = vec![Part::Map];
+    crate::testing::setup_mut(&mut model).embed = true;
+    crate::testing::setup_mut(&mut model).options.parts = vec![Part::Map];
     assert_eq!(StageMode::shown(&model), StageMode::Map);
     assert!(Figure::new(&model).has_stage);
     assert!(!StageMode::is_offered(&model));

@@ -120,7 +120,7 @@ mod tests {
             [(Permission::Regions, true), (Permission::Stores, true), (Permission::Crash, false)]
         {
             let mut model = open_page(fresh_frame());
-            model.session.setup.options.allowed = Some(vec![permission]);
+            model.session.address.allowed = Some(vec![permission]);
             assert_eq!(MEMBERSHIP.command().is_applicable(&model), expected);
         }
     }

@@ -194,7 +194,7 @@ mod tests {
     #[test]
     fn embed_hides_forbidden_operations() {
         let mut model = fresh_cluster();
-        model.session.setup.options.allowed = Some(vec![Permission::Crash]);
+        model.session.address.allowed = Some(vec![Permission::Crash]);
         assert_eq!(Operation::all(&model).len(), 1);
     }
 

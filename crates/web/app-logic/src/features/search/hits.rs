@@ -156,7 +156,7 @@ impl Query<'_> {
                 icon: "lesson",
                 title: localize(self.locale, &lesson.title),
                 detail: localize(self.locale, &lesson.reading),
-                msg: Some(Msg::Navigate(self.page.session.setup.lesson_url(Some(&lesson.id)))),
+                msg: Some(Msg::Navigate(self.page.session.address.lesson_url(Some(&lesson.id)))),
                 ..Hit::in_group(key!("lessons-title"))
             },
         )
@@ -308,7 +308,7 @@ mod tests {
         let mut model = open_page(frame(1_000));
         let is_scenario = |hit: &Hit| hit.id == "scenario-figure-8";
         assert!(search_for(&mut model, "figure 8").iter().any(is_scenario));
-        model.session.setup.embed = true;
+        crate::testing::setup_mut(&mut model).embed = true;
         assert!(!search_for(&mut model, "figure 8").iter().any(is_scenario));
     }
 

@@ -26,7 +26,7 @@ fn frame_with_settings(settings: Settings) -> Frame {
 /// already existed.
 fn opened_page(url: &str, resumed: bool, settings: Settings) -> Model {
     let mut model = page_at_url(url);
-    let cluster = model.session.setup.cluster.clone();
+    let cluster = model.session.address.cluster.clone();
     let disks = DiskKind::IndexedDb;
     receive(&mut model, FromConductor::Opened { cluster, resumed, disks });
     receive(&mut model, FromConductor::Frame(Box::new(frame_with_settings(settings))));
@@ -123,7 +123,7 @@ fn existing_cluster_reports_ignored_url_settings() {
         ignored_settings.iter().map(|(spec, _)| spec.name).collect::<Vec<_>>()
     };
     assert_eq!(names(&opened_page(url, true, default_settings())), ["stores", "preset"]);
-    let from_url = page_at_url(url).session.setup.settings;
+    let from_url = page_at_url(url).session.address.settings;
     assert_eq!(names(&opened_page(url, true, from_url)), Vec::<&str>::new());
     assert_eq!(names(&opened_page(url, false, default_settings())), Vec::<&str>::new());
     let embed = format!("{url}&embed=1");
@@ -161,7 +161,7 @@ fn changed_setting_updates_url() {
     let mut model = opened_page(
         "loss_permille=10&stores=3",
         false,
-        page_at_url("loss_permille=10&stores=3").session.setup.settings,
+        page_at_url("loss_permille=10&stores=3").session.address.settings,
     );
     dispatch(&mut model, Msg::Open(Overlay::Settings));
     let effects = type_setting(&mut model, "loss_permille", "20");

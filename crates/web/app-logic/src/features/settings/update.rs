@@ -138,8 +138,8 @@ impl SettingsDialog {
 
     /// Starts a cluster with the form's settings, alongside or in place of the current one.
     fn start_cluster(&self, context: &Context, requests: &mut Requests) {
-        let setup = &context.session.setup;
-        if !setup.options.allows(Permission::Settings) {
+        let address = &context.session.address;
+        if !address.allows(Permission::Settings) {
             return requests.push(Request::Notify(PageNotice::NotAllowed));
         }
         let (Ok(settings), None) =
@@ -152,7 +152,7 @@ impl SettingsDialog {
         } else if let Some(name) = self.new_cluster_name() {
             let suffix = if self.new_name.is_empty() { "" } else { "&new=1" };
             requests
-                .push(Effect::Navigate(setup.without_challenge().url(&name, settings) + suffix));
+                .push(Effect::Navigate(address.without_challenge().url(&name, settings) + suffix));
         }
     }
 }

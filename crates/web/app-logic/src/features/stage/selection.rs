@@ -26,8 +26,7 @@ impl Selection {
         Self {
             store: page.session.selected().filter(|_| !is_following_guide(page)),
             message: selected_message(page.overlay.as_ref()),
-            can_edit_links: prompt.is_none()
-                && page.session.setup.options.allows(Permission::Messages),
+            can_edit_links: prompt.is_none() && page.session.address.allows(Permission::Messages),
             prompt,
         }
     }

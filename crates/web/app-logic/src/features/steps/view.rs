@@ -76,16 +76,15 @@ impl StepsView {
 }
 
 fn crash_view(page: &Page, open: &OpenSubject, position: usize) -> Option<CrashView> {
-    let setup = &page.session.setup;
     // The branch could give away the solution of a challenge that forbids crashes.
-    if !setup.options.allows(Permission::Crash) {
+    if !page.session.address.allows(Permission::Crash) {
         return None;
     }
     let crash = open.crash.as_ref().filter(|crash| crash.position == position);
     let branch = crash.and_then(|crash| crash.branch.as_deref());
     Some(CrashView {
         is_pending: crash.is_some() && branch.is_none(),
-        can_watch: !setup.embed && !shows_lesson(page),
+        can_watch: !page.session.setup.embed && !shows_lesson(page),
         ..CrashView::new(open.steps.as_deref()?, position, branch)?
     })
 }

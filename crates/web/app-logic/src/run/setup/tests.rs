@@ -19,21 +19,21 @@ fn worker_role(query: &str) -> &'static str {
 fn url_sets_cluster_and_settings() {
     let setup = parse_query("cluster=lecture-7&stores=9&latency_ms_min=50&latency_ms_max=80");
     assert_eq!(setup.errors, []);
-    assert_eq!(setup.cluster.as_str(), "lecture-7");
-    assert_eq!(setup.settings.stores, 9);
-    assert_eq!(setup.settings.latency_ms_min, 50);
+    assert_eq!(setup.address.cluster.as_str(), "lecture-7");
+    assert_eq!(setup.address.settings.stores, 9);
+    assert_eq!(setup.address.settings.latency_ms_min, 50);
 }
 
 #[test]
 fn generated_url_preserves_cluster_name_and_parts() {
     for text in ["", "embed=1", "embed=1&disks=real&show=stage+log&allow=crash"] {
         let page = parse_query(text);
-        let next = format!("{}-2", page.cluster_name_prefix().as_str());
+        let next = format!("{}-2", page.address.cluster_name_prefix().as_str());
         let next = known_name(&next);
-        let settings = Settings { stores: 4, ..page.settings };
-        let url = page.url(&next, settings);
+        let settings = Settings { stores: 4, ..page.address.settings };
+        let url = page.address.url(&next, settings);
         let opened = parse_query(&url.replace('+', " ")[1..]);
-        assert_eq!(opened.cluster, next, "{url}");
+        assert_eq!(opened.address.cluster, next, "{url}");
         assert_eq!(opened.options.parts, page.options.parts);
     }
 }
@@ -51,7 +51,7 @@ fn unknown_parameter_is_ignored_unless_misspelled() {
     let setup =
         parse_query("utm_source=mail&fbclid=x&gclid=1&ref=moodle&id=4&v=2&source=a&stores=3");
     assert_eq!(setup.errors, []);
-    assert_eq!(setup.settings.stores, 3);
+    assert_eq!(setup.address.settings.stores, 3);
     assert_eq!(parse_query("sessionid=1&lang=de").errors, []);
     for (typo, meant) in [
         ("stroes", "stores"),
@@ -75,32 +75,37 @@ fn generated_url_omits_invalid_parameters() {
     let invalid = "cluster=lesson&stores=99&stroes=1&lang=tlh&theme=dark&hooks=yes&embed=1&x=&y";
     let setup = parse_query(invalid);
     assert!(!setup.errors.is_empty());
-    let plain = setup.url(&setup.named, default_settings());
+    let plain = setup.address.url(&setup.address.named, default_settings());
     assert_eq!(plain, "?cluster=lesson&embed=1&theme=dark");
     let again = parse_query(&plain[1..]);
     assert_eq!((again.errors.len(), again.embed), (0, true));
     let wrong = parse_query("cluster=A/b&lang=zh");
-    assert_eq!(wrong.url(&wrong.named, default_settings()), "?cluster=default&lang=zh-CN");
+    assert_eq!(
+        wrong.address.url(&wrong.address.named, default_settings()),
+        "?cluster=default&lang=zh-CN"
+    );
 }
 
 #[test]
 fn url_settings_that_differ_are_reported_as_ignored() {
     let setup = parse_query("cluster=x&stores=3&preset=etcd&replicas=9");
-    assert_eq!(setup.ignored_settings(setup.settings).len(), 0);
+    assert_eq!(setup.address.ignored_settings(setup.address.settings).len(), 0);
     let in_force = Settings { loss_permille: 9, ..default_settings() };
-    let ignored_settings = setup.ignored_settings(in_force);
+    let ignored_settings = setup.address.ignored_settings(in_force);
     let names: Vec<_> =
         ignored_settings.iter().map(|(spec, value)| (spec.name, spec.format(*value))).collect();
     assert_eq!(names, [("stores", "3".to_owned()), ("preset", "etcd".to_owned())]);
     // A setting is also reported as ignored if the URL specifies its default value.
-    let five =
-        parse_query("stores=5").ignored_settings(Settings { stores: 7, ..default_settings() });
+    let five = parse_query("stores=5")
+        .address
+        .ignored_settings(Settings { stores: 7, ..default_settings() });
     assert_eq!(five.len(), 1);
 }
 
 #[test]
 fn alternate_cluster_name_derives_from_settings() {
-    let alternate = |text: &str| parse_query(text).alternate_cluster_name().as_str().to_owned();
+    let alternate =
+        |text: &str| parse_query(text).address.alternate_cluster_name().as_str().to_owned();
     assert_eq!(alternate("stores=3&preset=etcd"), "default-stores-3-preset-etcd");
     let many = "stores=3&latency_ms_min=50&latency_ms_max=80&disk_ms_min=9&disk_ms_max=10";
     let long = alternate(many);
@@ -142,7 +147,7 @@ fn invalid_values_are_reported_and_truncated() {
 
 #[test]
 fn embed_cluster_name_is_stable_and_has_fallbacks() {
-    let name = |text: &str| parse_query(text).cluster.as_str().to_owned();
+    let name = |text: &str| parse_query(text).address.cluster.as_str().to_owned();
     let plain = name("embed=1");
     assert!(plain.starts_with("embed-"), "{plain}");
     assert_eq!(plain, name("embed=1&lang=zh"), "the name must be stable across reloads");
@@ -150,21 +155,21 @@ fn embed_cluster_name_is_stable_and_has_fallbacks() {
         assert_ne!(plain, name(other));
     }
     let mut setup = parse_query("embed=1");
-    let mut names = vec![setup.cluster.clone()];
-    while setup.advance_embed_slot() {
-        names.push(setup.cluster.clone());
+    let mut names = vec![setup.address.cluster.clone()];
+    while setup.address.advance_embed_slot() {
+        names.push(setup.address.cluster.clone());
     }
     assert_eq!(names.len(), 16);
     assert_eq!(names[1].as_str(), format!("{plain}-at-2"));
     names.sort();
     names.dedup();
     assert_eq!(names.len(), 16);
-    assert!(!parse_query("cluster=lesson").advance_embed_slot());
+    assert!(!parse_query("cluster=lesson").address.advance_embed_slot());
 }
 
 #[test]
 fn lessons_and_embeds_default_to_simulated_disks() {
-    let is_simulated = |text: &str| parse_query(text).is_simulated();
+    let is_simulated = |text: &str| page_at_url(text).session.is_simulated();
     assert!(!is_simulated("stores=3"));
     assert!(is_simulated("embed=1") && is_simulated("lesson=partition"));
     assert!(is_simulated("disks=simulated") && !is_simulated("embed=1&disks=real"));
@@ -176,8 +181,8 @@ fn lessons_and_embeds_default_to_simulated_disks() {
     assert_eq!(worker_role("embed=1&recording=x&lesson=partition"), "simulated");
     assert_eq!(worker_role("recording=x"), "conductor");
     for text in ["embed=1", "disks=simulated", "lesson=partition"] {
-        let setup = parse_query(text).with_real_disks();
-        let url = setup.url(&setup.named, setup.settings);
+        let address = parse_query(text).address.with_real_disks();
+        let url = address.url(&address.named, address.settings);
         assert!(!is_simulated(&url[1..]), "{url}");
     }
 }
@@ -187,8 +192,8 @@ fn preset_accepts_name_or_number() {
     for text in ["preset=etcd", "preset=2"] {
         let setup = parse_query(text);
         assert_eq!(setup.errors, []);
-        assert_eq!(setup.settings.preset, Preset::Etcd);
-        assert_eq!(url("x", setup.settings), "?cluster=x&preset=etcd");
+        assert_eq!(setup.address.settings.preset, Preset::Etcd);
+        assert_eq!(url("x", setup.address.settings), "?cluster=x&preset=etcd");
     }
     assert!(matches!(
         parse_query("preset=zookeeper").errors[..],
@@ -198,15 +203,16 @@ fn preset_accepts_name_or_number() {
 
 #[test]
 fn fixed_membership_replicates_on_all_stores() {
-    let replicas = |more| parse_query(&format!("stores=5&preset=mit6824{more}")).settings.replicas;
+    let replicas =
+        |more| parse_query(&format!("stores=5&preset=mit6824{more}")).address.settings.replicas;
     assert_eq!((replicas(""), replicas("&replicas=3")), (9, 3));
 }
 
 #[test]
 fn defaults_enable_scheduler_and_full_replication() {
-    let settings = parse_query("cluster=x").settings;
+    let settings = parse_query("cluster=x").address.settings;
     assert_eq!((settings.scheduler, settings.replicas), (true, 9));
-    let settings = parse_query("scheduler=off&replicas=5").settings;
+    let settings = parse_query("scheduler=off&replicas=5").address.settings;
     assert_eq!((settings.scheduler, settings.replicas), (false, 5));
     assert_eq!(url("x", settings), "?cluster=x&scheduler=off&replicas=5");
     assert_eq!(url("x", default_settings()), "?cluster=x");
@@ -217,7 +223,7 @@ fn settings_round_trip_through_url() {
     let settings = Settings { stores: 7, seed: 99, ..default_settings() };
     let text = url("x", settings);
     assert_eq!(text, "?cluster=x&stores=7&seed=99");
-    assert_eq!(parse_query(&text[1..]).settings, settings);
+    assert_eq!(parse_query(&text[1..]).address.settings, settings);
 }
 
 #[test]
@@ -254,6 +260,6 @@ fn prepared_content_never_gets_a_conductor_with_storage() {
 fn embed_does_not_open_user_cluster_with_similar_name() {
     for name in ["embed", "embedded", "embed-notes"] {
         let setup = parse_query(&format!("embed=1&disks=real&cluster={name}"));
-        assert_ne!(setup.cluster.as_str(), name);
+        assert_ne!(setup.address.cluster.as_str(), name);
     }
 }

@@ -118,7 +118,7 @@ fn DemoButtons(CauseProps { cause }: &CauseProps) -> Html {
     let test =
         *use_selector(move |page| page.course.find_test_for_bug(&bug, page.finder.shown_course()?));
     let lesson = cause.lesson.clone();
-    let lesson_url = use_selector(move |page| page.session.setup.lesson_url(Some(&lesson)));
+    let lesson_url = use_selector(move |page| page.session.address.lesson_url(Some(&lesson)));
     html! {
         <div class="finder__buttons">
             if has_demo(&cause.bug) {

@@ -60,7 +60,7 @@ fn Finder() -> Html {
 #[function_component]
 fn LabLink() -> Html {
     let t = use_translation();
-    let url = use_selector(|page| AttrValue::from(page.session.setup.lab_url()));
+    let url = use_selector(|page| AttrValue::from(page.session.address.lab_url()));
     let target = *use_selector(|page| page.session.setup.embed.then_some("_blank"));
     html! {
         <footer class="finder__footer">

@@ -20,7 +20,7 @@ pub(super) fn DebugMyLab() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let finder = Opens::Msg(Msg::Run(commands::FIND_SYMPTOM.command()));
-    let lab = use_selector(|page| Opens::Url(page.session.setup.lab_url().into()));
+    let lab = use_selector(|page| Opens::Url(page.session.address.lab_url().into()));
     html! {
         <Dialog wide=true class="catalog-dialog" test_id="debug" title={t.t(key!("debug-title"))}
                 onclose={dispatch.on(Msg::Close)}>

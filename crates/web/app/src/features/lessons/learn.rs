@@ -75,12 +75,12 @@ struct IndexProps {
 #[function_component]
 fn Lessons(IndexProps { index }: &IndexProps) -> Html {
     let t = use_translation();
-    let setup = use_selector(|page| page.session.setup.clone());
+    let address = use_selector(|page| page.session.address.clone());
     let open = use_selector(|page| page.session.origin.lesson().map(str::to_owned));
     let minutes = |minutes: u64| t.t(message!("lesson-minutes", minutes = minutes.to_string()));
     let lesson = |lesson: &lesson::Entry| {
         html! {
-            <Entry opens={Opens::Url(setup.lesson_url(Some(&lesson.id)).into())}
+            <Entry opens={Opens::Url(address.lesson_url(Some(&lesson.id)).into())}
                 test_id={format!("lesson-{}", lesson.id)}
                 title={localize(&t, &lesson.title)}
                 detail={localize(&t, &lesson.reading)} note={minutes(lesson.minutes)}
@@ -90,7 +90,7 @@ fn Lessons(IndexProps { index }: &IndexProps) -> Html {
     let path = |(position, path): (usize, &Path)| {
         Some(html! {
             <Entry
-                opens={Opens::Url(setup.lesson_url_on_path(path.lessons.first()?,
+                opens={Opens::Url(address.lesson_url_on_path(path.lessons.first()?,
                     Some(position)).into())}
                 title={localize(&t, &path.audience)}
                 note={t.t(message!("lessons-count", count = path.lessons.len()))} />
@@ -120,11 +120,11 @@ fn Lessons(IndexProps { index }: &IndexProps) -> Html {
 #[function_component]
 fn Challenges(IndexProps { index }: &IndexProps) -> Html {
     let t = use_translation();
-    let setup = use_selector(|page| page.session.setup.clone());
+    let address = use_selector(|page| page.session.address.clone());
     html! {
         <Section title={t.t(key!("challenges-title"))}>
             for challenge in &index.challenges {
-                <Entry opens={Opens::Url(challenge_url(&setup, &challenge.id).into())}
+                <Entry opens={Opens::Url(challenge_url(&address, &challenge.id).into())}
                     test_id={format!("challenge-{}", challenge.id)}
                     title={localize(&t, &challenge.title)}
                     note={t.t(message!("challenges-moves", count = challenge.moves))} />

@@ -173,8 +173,9 @@ fn Navigation(StepProps { view }: &StepProps) -> Html {
     let dispatch = use_dispatch();
     let next_lesson = use_selector(|page| {
         let lesson = page.lessons.next_lesson(&page.session)?;
+        let path = page.session.setup.options.path;
         Some(NextLesson {
-            url: page.session.setup.lesson_url_on_path(&lesson.id, page.session.setup.options.path),
+            url: page.session.address.lesson_url_on_path(&lesson.id, path),
             title: lesson.title.clone(),
         })
     });

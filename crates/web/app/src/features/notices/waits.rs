@@ -103,8 +103,8 @@ pub(super) fn OpenAnotherCluster() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let url = use_selector(|page| {
-        let setup = &page.session.setup;
-        (!setup.embed).then(|| setup.url(&placeholder_cluster_name(), setup.settings))
+        let (setup, address) = (&page.session.setup, &page.session.address);
+        (!setup.embed).then(|| address.url(&placeholder_cluster_name(), address.settings))
     });
     html! {
         if let Some(url) = &*url {

@@ -150,7 +150,7 @@ pub(super) fn SettingsWarning() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let is_name_taken =
-        *use_selector(|page| page.session.setup.is_new && page.session.storage.resumed);
+        *use_selector(|page| page.session.address.is_new && page.session.storage.resumed);
     let differences = {
         let t = t.clone();
         use_selector(move |page| {

@@ -29,7 +29,7 @@ pub fn Toolbar(props: &ToolbarProps) -> Html {
     let dispatch = use_dispatch();
     let operations = use_selector(Operation::all);
     let is_more_open = use_selector(|page| page.overlay == Some(Overlay::MoreMenu));
-    let is_restricted = use_selector(|page| page.session.setup.options.allowed.is_some());
+    let is_restricted = use_selector(|page| page.session.address.allowed.is_some());
     let is_recording =
         use_selector(|page| page.session.shows_recording() && !page.session.shows_figure());
     let is_phone = use_is_phone();

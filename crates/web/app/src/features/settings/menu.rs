@@ -23,7 +23,7 @@ use crate::{
 pub(super) fn SettingsMenu() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let name = use_selector(|page| page.session.setup.cluster.as_str().to_owned());
+    let name = use_selector(|page| page.session.address.cluster.as_str().to_owned());
     let preset = *use_selector(|page| page.cluster().settings().preset);
     let is_simulated =
         *use_selector(|page| page.session.storage.disks == Some(DiskKind::Simulated));

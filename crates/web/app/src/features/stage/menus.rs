@@ -50,7 +50,7 @@ fn StoreMenu(&StoreProps { store }: &StoreProps) -> Html {
     let region = use_selector(|page| page.cluster().region().map(|region| region.id));
     let is_member = *use_selector(move |page| page.cluster().is_member(store));
     let can_inject_bugs = *use_selector(|page| {
-        page.session.setup.options.allows(Permission::Bugs) && !page.bugs.is_guessing(&page.session)
+        page.session.address.allows(Permission::Bugs) && !page.bugs.is_guessing(&page.session)
     });
     let groups = use_selector(move |page| {
         let is_offered = |command: &&'static commands::StoreCommand| {

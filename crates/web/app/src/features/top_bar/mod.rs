@@ -69,7 +69,7 @@ pub fn TopBar() -> Html {
 #[function_component]
 fn ClusterName() -> Html {
     let name = use_selector(|page| {
-        let name = page.session.setup.cluster.as_str();
+        let name = page.session.address.cluster.as_str();
         (name != DEFAULT_CLUSTER && !page.session.is_away())
             .then(|| AttrValue::from(name.to_owned()))
     });

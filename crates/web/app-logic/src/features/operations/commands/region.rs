@@ -37,8 +37,8 @@ pub static MEMBERSHIP: Definition = Definition {
     label: key!("region-membership"),
     ..Definition::new(|page, ()| {
         // The menu can also add a store, so either permission is enough.
-        let options = &page.session.setup.options;
-        if options.allows(Permission::Regions) || options.allows(Permission::Stores) {
+        let address = &page.session.address;
+        if address.allows(Permission::Regions) || address.allows(Permission::Stores) {
             Ok(Msg::Open(Overlay::MembershipMenu))
         } else {
             Err(DisabledReason::NotAllowed)

@@ -42,7 +42,7 @@ fn receive(model: &mut Model, message: FromConductor) -> Vec<ToConductor> {
 
 /// Opens the cluster, and returns what the page sends up to its first frame.
 fn open_cluster(model: &mut Model, resumed: bool, first: Frame) -> Vec<ToConductor> {
-    let (cluster, disks) = (model.session.setup.cluster.clone(), DiskKind::IndexedDb);
+    let (cluster, disks) = (model.session.address.cluster.clone(), DiskKind::IndexedDb);
     let mut messages = sent(&receive_hello(model));
     messages.extend(receive(model, FromConductor::Opened { cluster, resumed, disks }));
     messages.extend(receive(model, FromConductor::Frame(Box::new(first))));
