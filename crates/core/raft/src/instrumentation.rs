@@ -13,7 +13,7 @@
 //! use types::id::PeerId;
 //! use types::raft::Role;
 //!
-//! // A bug: a candidate's vote for itself counts before it is on disk (breaks invariant R12).
+//! // A bug: a candidate's vote for itself counts before it is on disk.
 //! static BUGGY: Rules = Rules { is_own_vote_durable: |_, _| true, ..CORRECT };
 //!
 //! let config = Config::new(PeerId::new(1), vec![PeerId::new(1)]);

@@ -435,7 +435,8 @@ impl Progress {
     }
 
     /// Records that a snapshot up to `last` was sent. No further appends or snapshots are sent
-    /// until it is delivered or reported lost (pitfall X12 in `mutants/PITFALLS.md`).
+    /// until it is delivered or reported lost. Otherwise every message from a slow follower would
+    /// cause another snapshot.
     pub(crate) fn on_snapshot_sent(&mut self, last: LogIndex) {
         assert!(self.is_awaiting_snapshot(), "a snapshot at {last} was sent to {self:?}");
         self.state = ProgressState::Snapshot { last: Some(last) };

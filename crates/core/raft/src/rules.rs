@@ -5,8 +5,7 @@
 //! how the `mutants` crate injects bugs. A mistake that involves no decision is a [`Bug`].
 //!
 //! "Paper" is the extended version of "In Search of an Understandable Consensus Algorithm".
-//! "Thesis" is "Consensus: Bridging Theory and Practice". A pitfall such as X2 is a mistake that
-//! the rule avoids; `mutants/PITFALLS.md` lists them.
+//! "Thesis" is "Consensus: Bridging Theory and Practice".
 
 use types::id::PeerId;
 use types::raft::{ConfState, HardState, LogIndex, MessageKind, Term, VoteVerdict};

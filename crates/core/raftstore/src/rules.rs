@@ -1,8 +1,7 @@
 //! The store's decision points, each implemented as a small pure function.
 //!
 //! A store calls these functions through a [`Rules`] table so that an injected bug can replace any
-//! one of them. Labels such as "X11" and "S3-8" identify the student mistakes that a rule avoids;
-//! see `mutants/PITFALLS.md`.
+//! one of them.
 //!
 //! A mistake that involves no decision, such as a forgotten step, is a fail point: see [`Bug`].
 

@@ -1,7 +1,7 @@
 //! The scheduler's decision rules, implemented as small pure functions.
 //!
 //! A scheduler calls them through a [`Rules`] table, so that an injected bug can replace one of
-//! them. IDs such as X21 refer to the common mistakes listed in `mutants/PITFALLS.md`.
+//! them.
 
 pub use raftstore::RuleRegistry;
 use types::{raft::Term, store::RegionEpoch};
@@ -60,7 +60,7 @@ pub enum HeartbeatVerdict {
 }
 
 /// Whether to accept a region heartbeat (TinyKV 3C). Without this check, a partitioned leader could
-/// overwrite the region map with stale data (pitfall X21).
+/// overwrite the region map with stale data.
 ///
 /// - For a known region, neither `version` nor `conf_ver` may decrease.
 /// - A new region must not be older than any region that it overlaps. `version` decides first,
@@ -115,8 +115,8 @@ pub enum MoveVerdict {
 
 /// Whether to move a replica from a fuller store to an emptier one. The store sizes must differ by
 /// more than twice the region's size, so that the source is still larger afterward (TinyKV 3C).
-/// Otherwise the replica would move back and forth (pitfall X22). The overhead counts only once,
-/// which lets the numbers of small replicas even out until they differ by one.
+/// Otherwise the replica would move back and forth. The overhead counts only once, which lets the
+/// numbers of small replicas even out until they differ by one.
 #[must_use]
 pub fn check_replica_move(check: &MoveCheck) -> MoveVerdict {
     let difference = check.source.saturating_sub(check.target);

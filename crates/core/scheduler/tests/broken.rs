@@ -20,11 +20,11 @@ use crate::{
     },
 };
 
-/// An injected bug that accepts every heartbeat (pitfall X21 in `mutants/PITFALLS.md`).
+/// An injected bug that accepts every heartbeat.
 static ACCEPTS_EVERY_HEARTBEAT: Rules =
     Rules { check_heartbeat: |_| HeartbeatVerdict::Fresh, ..CORRECT };
 
-/// An injected bug in which any size difference triggers a replica move (pitfall X22).
+/// An injected bug in which any size difference triggers a replica move.
 static NO_MARGIN: Rules = Rules {
     check_replica_move: |check| {
         if check.source > check.target {

@@ -1,6 +1,4 @@
 //! Terms and elections (paper, sections 5.1, 5.2 and 5.4.1).
-//!
-//! Pitfall IDs such as X7 refer to `crates/sim/mutants/PITFALLS.md`.
 
 use types::id::PeerId;
 use types::raft::{HardState, LogIndex, LogPosition, MessageKind, Role, Term, VoteVerdict};
@@ -8,16 +6,15 @@ use types::raft::{HardState, LogIndex, LogPosition, MessageKind, Role, Term, Vot
 use crate::quorum::VoteResult;
 
 /// Whether to respond to a message from an earlier term, so that its sender learns the current
-/// term. Only requests get a response (paper, figure 2: "reply false if term < currentTerm";
-/// pitfall X7).
+/// term. Only requests get a response (paper, figure 2: "reply false if term < currentTerm").
 #[must_use]
 pub fn should_respond_to_stale_message(kind: MessageKind) -> bool {
     !kind.is_response()
 }
 
 /// Returns the peer's vote on entering `term`, which is the current or a later term. A new term
-/// clears the vote. Within a term, role changes never clear it (paper, section 5.2: at most one
-/// vote per term; pitfall X5).
+/// clears the vote. Within a term, role changes never clear it, or a candidate that steps down
+/// could vote again (paper, section 5.2: at most one vote per term).
 #[must_use]
 pub fn vote_after_entering_term(own: HardState, term: Term) -> Option<PeerId> {
     if term == own.term { own.vote } else { None }
@@ -39,7 +36,7 @@ pub struct CampaignCheck {
 
 /// Whether a peer may start an election.
 ///
-/// - It must be a voter (pitfall X8: a peer without members would elect itself).
+/// - It must be a voter. Otherwise a peer without members would elect itself.
 /// - It must have applied all committed membership changes (etcd: `hup`). Otherwise it could win
 ///   with a quorum of an outdated configuration.
 /// - It must not violate a leader's lease.
@@ -142,7 +139,7 @@ pub fn is_up_to_date(candidate: LogPosition, own: LogPosition) -> bool {
 }
 
 /// Whether a vote request resets the election timer. Only a granted vote does (paper, section 5.2).
-/// Otherwise a candidate that cannot win could keep other peers from campaigning (pitfall X6).
+/// Otherwise a candidate that cannot win could keep other peers from campaigning.
 #[must_use]
 pub fn should_reset_election_timer(verdict: VoteVerdict) -> bool {
     verdict == VoteVerdict::Granted
@@ -156,15 +153,14 @@ pub fn is_own_vote_durable(current: HardState, durable: HardState) -> bool {
 }
 
 /// Whether a vote cast in `vote_term` counts for a candidate in term `own`. A vote from an earlier
-/// term does not, because the voter may since have voted for another candidate (paper, section 5.2;
-/// pitfall X26).
+/// term does not, because the voter may since have voted for another candidate (paper, section 5.2).
 #[must_use]
 pub fn is_vote_current(vote_term: Term, own: Term) -> bool {
     vote_term == own
 }
 
 /// The initial `next` index of each follower when the new leader's log ends at `last` (paper,
-/// figure 2). It must be reinitialized after every election (pitfall S0-10).
+/// figure 2). It must be reinitialized after every election.
 #[must_use]
 pub fn initial_next_index(last: LogIndex) -> LogIndex {
     last.next()

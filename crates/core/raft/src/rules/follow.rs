@@ -1,6 +1,4 @@
 //! Follower-side replication rules (paper, sections 5.3 and 7).
-//!
-//! Pitfall IDs such as X4 refer to `crates/sim/mutants/PITFALLS.md`.
 
 use types::raft::{LogIndex, LogPosition, Term};
 
@@ -70,7 +68,7 @@ pub enum Splice {
 /// Decides how to merge received entries into the log. Local entries are deleted only from the
 /// first actual conflict (paper, figure 2, AppendEntries, rules 3 and 4). Example: the log has
 /// entries 1 to 9, and a delayed append with entries 4 to 6 arrives. Deleting 7 to 9 would lose
-/// acknowledged entries (pitfall X4).
+/// acknowledged entries.
 #[must_use]
 pub fn decide_log_splice(check: &SpliceCheck) -> Splice {
     match check.conflict {
@@ -84,7 +82,7 @@ pub fn decide_log_splice(check: &SpliceCheck) -> Splice {
 
 /// Returns the follower's commit index after an append: the leader's commit index, capped at the
 /// last index in the message (paper, figure 2, AppendEntries, rule 5). Later entries in the
-/// follower's log may differ from the leader's (pitfall X3).
+/// follower's log may differ from the leader's.
 #[must_use]
 pub fn follower_commit_index(
     leader_commit: LogIndex,
@@ -118,8 +116,8 @@ pub enum SnapshotVerdict {
 }
 
 /// Decides whether a follower installs a snapshot (paper, section 7; etcd: `restore`). Installing
-/// one deletes the whole log (pitfall S0-4). Even entries beyond the snapshot's last index are
-/// deleted, because the log conflicts with the snapshot at that index.
+/// one deletes the whole log. Even entries beyond the snapshot's last index are deleted, because
+/// the log conflicts with the snapshot at that index.
 ///
 /// Unlike in etcd, a log that ends exactly at the snapshot's last entry is replaced too. That loses
 /// nothing, and lets a forced snapshot reach a follower that had to acknowledge the entry.

@@ -1,14 +1,11 @@
 //! Leader-side replication rules (paper, section 5.3) and leadership transfer (thesis, section
 //! 3.10).
-//!
-//! Pitfall IDs such as X27 refer to `crates/sim/mutants/PITFALLS.md`.
 
 use types::id::PeerId;
 use types::raft::{LogIndex, Term};
 
 /// Whether a peer that was the leader in `leader_term` may still send entries when its current term
-/// is `own`. Only the leader of the current term may send entries (paper, section 5.2; pitfall
-/// X27).
+/// is `own`. Only the leader of the current term may send entries (paper, section 5.2).
 #[must_use]
 pub fn may_send_entries(leader_term: Term, own: Term) -> bool {
     leader_term == own
@@ -62,8 +59,7 @@ pub enum CommitVerdict {
 }
 
 /// Decides whether the leader can advance its commit index. A leader counts replicas only for
-/// entries from its own term; earlier entries are committed indirectly (paper, section 5.4.2;
-/// pitfall X1).
+/// entries from its own term; earlier entries are committed indirectly (paper, section 5.4.2).
 #[must_use]
 pub fn decide_commit(check: &CommitCheck) -> CommitVerdict {
     match check.reached_term {
@@ -95,7 +91,7 @@ pub struct RepairCheck {
 }
 
 /// Whether a heartbeat response shows that an append or its response was lost, in which case the
-/// leader sends another append (pitfall X25).
+/// leader sends another append. Otherwise the follower would stay behind until the next write.
 #[must_use]
 pub fn needs_retransmission(check: &RepairCheck) -> bool {
     check.matched < check.last || check.follower_commit < check.commit

@@ -1,6 +1,4 @@
 //! Membership changes (paper, section 6; thesis, chapter 4).
-//!
-//! Pitfall IDs such as S3-9 refer to `crates/sim/mutants/PITFALLS.md`.
 
 use types::id::PeerId;
 use types::raft::{ConfState, LogIndex};
@@ -28,14 +26,14 @@ pub struct ChangeCheck {
 }
 
 /// Whether the leader may propose a membership change. Only one may be in progress, so the last one
-/// must be applied first (thesis, section 4.1; pitfall S3-9).
+/// must be applied first (thesis, section 4.1).
 #[must_use]
 pub fn may_propose_conf_change(check: &ChangeCheck) -> bool {
     check.applied >= check.pending
 }
 
 /// The membership at startup. The persisted membership takes precedence over the initial voters,
-/// because it includes all later changes (pitfalls S2-5, S4-1).
+/// because it includes all later changes.
 #[must_use]
 pub fn membership_at_startup(disk: Option<ConfState>, voters: Vec<PeerId>) -> ConfState {
     disk.unwrap_or_else(|| ConfState::from_voters(voters))

@@ -1,7 +1,5 @@
 //! Rules for when state must be persisted (paper, figure 2: "updated on stable storage before
 //! responding to RPCs").
-//!
-//! Pitfall IDs such as X9 refer to `crates/sim/mutants/PITFALLS.md`.
 
 use types::raft::{HardState, LogIndex, MessageKind};
 
@@ -76,7 +74,7 @@ pub fn durable_index(written: LogIndex, intact: LogIndex) -> LogIndex {
 }
 
 /// Returns the highest index that may be applied. An entry must be both committed and persisted
-/// locally before it is applied (invariant R10 in `docs/internals/checking.md`).
+/// locally before it is applied. Otherwise a crash could leave the applied index beyond the log.
 #[must_use]
 pub fn max_apply_index(commit: LogIndex, durable: LogIndex) -> LogIndex {
     commit.min(durable)

@@ -81,7 +81,7 @@ impl History {
 }
 
 /// Checks that a majority of peers have persisted the given entry. This must hold as soon as the
-/// entry is committed (invariant R6 in `docs/internals/checking.md`).
+/// entry is committed.
 fn check_persisted_on_quorum(group: &Group, at: LogIndex, term_num: Term) -> Result<(), String> {
     let disks = group.members.values().map(|member| &member.disk);
     let holders = disks

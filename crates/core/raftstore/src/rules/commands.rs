@@ -1,6 +1,4 @@
 //! Rules about commands, clients and replies.
-//!
-//! Pitfall IDs such as X11 refer to `crates/sim/mutants/PITFALLS.md`.
 
 use types::raft::{LogIndex, LogPosition};
 
@@ -43,7 +41,7 @@ pub enum SessionVerdict {
 
 /// Compares an operation with its client's last one to detect duplicates (MIT 6.824, lab 3). Every
 /// replica does this at apply time. Checking before the proposal is not enough, because another
-/// leader may have the same operation in its log (pitfall X24).
+/// leader may have the same operation in its log.
 #[must_use]
 pub fn check_session(check: &SessionCheck) -> SessionVerdict {
     match check.last {
@@ -79,12 +77,12 @@ pub enum ReplyVerdict {
 /// was proposed as entry 7 of term 3:
 ///
 /// * Entry 7 of term 3 is applied: this is the request. Both index *and* term must match, or the
-///   client could receive another request's result (pitfalls S1-4 and S2-8).
+///   client could receive another request's result.
 /// * Entry 7 of term 4 is applied: another leader has overwritten the request.
-/// * Entry 6 of term 4 is applied: terms never decrease, so the request is lost (pitfall S4-5).
+/// * Entry 6 of term 4 is applied: terms never decrease, so the request is lost.
 /// * Entry 6 of term 3 is applied: the client waits.
 ///
-/// Every request eventually gets exactly one reply (pitfall S2-1).
+/// Every request eventually gets exactly one reply. Without it, the client would hang.
 #[must_use]
 pub fn decide_reply(check: &ReplyCheck) -> ReplyVerdict {
     let ReplyCheck { proposed_at, at } = *check;

@@ -1,6 +1,4 @@
 //! Rules for compacting the log.
-//!
-//! Pitfall IDs such as X11 refer to `crates/sim/mutants/PITFALLS.md`.
 
 use types::raft::{LogIndex, LogPosition, Term};
 
@@ -18,7 +16,7 @@ pub struct CompactionCheck {
 }
 
 /// Whether to execute a committed compaction. It must remove at least one entry, and only applied
-/// ones. If compaction never runs, the log grows without bound (pitfall S0-5).
+/// ones. If compaction never runs, the log grows without bound.
 #[must_use]
 pub fn can_compact_log(check: &CompactionCheck) -> bool {
     let CompactionCheck { to, applied, .. } = *check;
@@ -26,8 +24,7 @@ pub fn can_compact_log(check: &CompactionCheck) -> bool {
 }
 
 /// Whether a log of `bytes` bytes must be compacted (MIT 6.824: `maxraftstate`). `limit` is also in
-/// bytes, and 0 means no limit. This is checked after all committed entries are applied (pitfall
-/// S1-5).
+/// bytes, and 0 means no limit. This is checked after all committed entries are applied.
 #[must_use]
 pub fn is_log_too_large(bytes: u64, limit: u64) -> bool {
     limit > 0 && bytes >= limit

@@ -1,6 +1,4 @@
 //! Rules for a region's membership and key range.
-//!
-//! Pitfall IDs such as X11 refer to `crates/sim/mutants/PITFALLS.md`.
 
 use types::{
     id::{PeerId, StoreId},
@@ -9,8 +7,7 @@ use types::{
 };
 
 /// Whether a committed membership change was proposed for the current configuration. Without this
-/// check, a change that is proposed twice or reapplied after a crash would take effect twice
-/// (pitfalls S3-8 and S3-12).
+/// check, a change that is proposed twice or reapplied after a crash would take effect twice.
 #[must_use]
 pub fn is_conf_change_current(proposed: RegionEpoch, current: RegionEpoch) -> bool {
     proposed.conf_ver == current.conf_ver
@@ -18,7 +15,7 @@ pub fn is_conf_change_current(proposed: RegionEpoch, current: RegionEpoch) -> bo
 
 /// Whether a leader transfers leadership instead of removing itself. This is required in a two-peer
 /// region: if the leader left before the other peer saw the removal commit, that peer would wait
-/// forever for the removed leader's vote (pitfall S3-10).
+/// forever for the removed leader's vote.
 #[must_use]
 pub fn must_transfer_leader_first(peers: usize, removes_itself: bool) -> bool {
     removes_itself && peers == 2
@@ -36,7 +33,7 @@ pub struct SplitCheck<'a> {
 }
 
 /// Whether a region can be split at a key. The key must be strictly inside the range, or one of the
-/// resulting regions would be empty (pitfall X20).
+/// resulting regions would be empty.
 #[must_use]
 pub fn can_split_at(check: &SplitCheck<'_>) -> bool {
     let is_before_end = check.end.is_empty() || check.key < check.end;
@@ -44,7 +41,7 @@ pub fn can_split_at(check: &SplitCheck<'_>) -> bool {
 }
 
 /// Returns the peers of the region created by a split. IDs are assigned in the order of the parent
-/// region's peers, which, unlike hash map order, is the same on every store (pitfall X15).
+/// region's peers, which, unlike hash map order, is the same on every store.
 #[must_use]
 pub fn peers_of_new_region(
     _local_store: StoreId,

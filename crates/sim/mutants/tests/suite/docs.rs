@@ -27,6 +27,21 @@ fn docs_reference_existing_bugs() {
     }
 }
 
+/// The engine's comments do not name pitfalls, so these links are the only connection.
+#[test]
+fn every_pitfall_links_to_existing_code() {
+    let rows = include_str!("../../PITFALLS.md").lines();
+    for row in rows.filter(|row| row.starts_with("| S") || row.starts_with("| X")) {
+        let links = row.trim_end_matches(" |").rsplit("| ").next().expect("a row has cells");
+        for link in links.split(", ") {
+            let link = link.strip_prefix('[').and_then(|link| link.strip_suffix(')'));
+            let (name, path) = link.and_then(|link| link.split_once("](")).expect(row);
+            let code = read_repo_file(&format!("crates/sim/mutants/{path}"));
+            assert!(name == "tests" || code.contains(name), "{path} has no {name}");
+        }
+    }
+}
+
 #[test]
 fn docs_list_every_invariant() {
     let rows = include_str!("../../../../../docs/internals/checking.md").lines();
