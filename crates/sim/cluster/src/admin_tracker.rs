@@ -1,8 +1,8 @@
 //! The life cycle of administrative requests.
 //!
-//! The scheduler or the region's leader executes a request and owns its result. The conductor
-//! delivers requests in turn (`conductor/admin.rs`), names obstacles, and settles the requests on
-//! which nobody works anymore (`conductor/outcomes.rs`).
+//! A request's *owner*, the scheduler or a store, accepts or refuses it and then executes it. The
+//! conductor delivers requests in turn (`conductor/admin.rs`), names obstacles, and infers most
+//! results from what the stores report (`conductor/outcomes.rs`).
 
 use frames::{
     AdminGoal,

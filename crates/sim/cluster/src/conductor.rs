@@ -75,8 +75,10 @@ pub struct ClusterConfig {
 
 /// The event loop of one simulated cluster.
 ///
-/// [`Conductor::state_hash`] hashes the serialized form of this struct. Every field that affects
-/// the run must therefore be serialized, and all others must be skipped.
+/// [`Conductor::state_hash`] hashes the serialized form of this struct. Fields that do not affect
+/// the run are skipped, and so is `projection`, although it decides when an admin request is
+/// delivered and how it ends. It is derived from the stores' outputs, and the hash covers those
+/// decisions through `admin` and `queue`.
 #[derive(Debug, Clone, Serialize)]
 pub struct Conductor {
     settings: Settings,

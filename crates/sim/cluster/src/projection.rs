@@ -1,6 +1,7 @@
 //! The UI's view of the stores, derived from their facts (trace events) and completed writes.
 //!
-//! The view is excluded from the state hash.
+//! The view is excluded from the state hash, but is not only for display: the conductor also uses
+//! it to deliver and settle admin requests.
 
 mod actors;
 mod commands;
