@@ -3,6 +3,7 @@
 use serde::{Deserialize, Serialize};
 use types::{
     id::{PeerId, RegionId, StoreId},
+    quorum::is_majority,
     scheduler::{DownPeer, RegionHeartbeat},
     store::{PeerMeta, Region, RegionEpoch},
 };
@@ -106,7 +107,7 @@ impl RegionInfo {
             total += 1;
             up += usize::from(!self.is_down(voter.id));
         }
-        2 * up > total
+        is_majority(up, total)
     }
 
     /// Whether `peer` is a non-voting member.

@@ -26,6 +26,7 @@ pub mod io;
 pub mod joint;
 pub mod link;
 pub mod merge;
+pub mod quorum;
 pub mod raft;
 pub mod replica_read;
 pub mod scheduler;

@@ -86,6 +86,15 @@ impl Region {
         self.peers.iter().copied().find(|peer| peer.store == store)
     }
 
+    /// The stores of all peers except `learners`, sorted by ID.
+    #[must_use]
+    pub fn voter_stores(&self, learners: &[PeerId]) -> Vec<StoreId> {
+        let voters = self.peers.iter().filter(|peer| !learners.contains(&peer.id));
+        let mut stores: Vec<StoreId> = voters.map(|peer| peer.store).collect();
+        stores.sort();
+        stores
+    }
+
     /// The peer with the given ID.
     #[must_use]
     pub fn peer(&self, id: PeerId) -> Option<PeerMeta> {

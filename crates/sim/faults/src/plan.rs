@@ -8,6 +8,7 @@ use frames::action::{Action, Identity};
 use types::{
     id::StoreId,
     link::{LatencyShape, LinkPlan},
+    quorum::tolerated_failures,
     settings::Settings,
     sorted::SortedMap,
     time::{ClockRate, US_PER_MS, VirtualTime},
@@ -83,7 +84,7 @@ pub fn random_script(
 /// placement.
 #[must_use]
 pub fn max_lost_stores(settings: &Settings) -> u64 {
-    (settings.stores.min(settings.replicas) - 1) / 2
+    tolerated_failures(settings.stores.min(settings.replicas) as usize) as u64
 }
 
 struct Planner<'a> {

@@ -153,7 +153,8 @@ pub fn is_own_vote_durable(current: HardState, durable: HardState) -> bool {
 }
 
 /// Whether a vote cast in `vote_term` counts for a candidate in term `own`. A vote from an earlier
-/// term does not, because the voter may since have voted for another candidate (paper, section 5.2).
+/// term does not, because the voter may since have voted for another candidate (paper, section
+/// 5.2).
 #[must_use]
 pub fn is_vote_current(vote_term: Term, own: Term) -> bool {
     vote_term == own

@@ -8,7 +8,7 @@ use app_logic::features::{
     data::DataView,
     logs::LogsView,
     regions::RegionStatus,
-    stage::{ClientScene, SchedulerScene},
+    stage::{ClientScene, Group, SchedulerScene},
 };
 use cluster::{
     Recording, Server,
@@ -22,6 +22,7 @@ use frames::{
 use i18n::{Lang, Locale};
 use types::{
     id::{PeerId, RegionId, StoreId},
+    link::LinkPlan,
     raft::Preset,
     scheduler::OperatorRequest,
     settings::Settings,
@@ -349,6 +350,30 @@ fn region_bar_and_caption_agree_on_the_quorum() {
     assert_phases(&run.watch(Action::Block { ways: ways.collect() }), &["No quorum"]);
     let frame = run.frame();
     assert_eq!(RegionStatus::of(&frame, &frame.regions[0]), RegionStatus::NoQuorum);
+}
+
+#[test]
+fn sides_and_caption_agree_on_the_quorum() {
+    let s3 = StoreId::new(3);
+    let sides = vec![vec![S1], vec![S2, s3]];
+    let clogged = LinkPlan { clogged: true, ..LinkPlan::from_settings(&Settings::default()) };
+    for fault in [
+        Action::FillDisk { store: s3, full: true },
+        Action::Block { ways: vec![(s3, S2)] },
+        Action::Link { from: S2, to: s3, plan: Some(clogged) },
+        Action::Pause { store: s3 },
+    ] {
+        let mut run = Run::new(Settings { stores: 3, replicas: 3, ..Settings::default() });
+        run.act(Action::Partition { groups: sides.clone() });
+        run.sim.run_ms(2_000);
+        assert!(Group::all(&run.frame(), &sides)[1].quorum.is_reached);
+
+        assert_phases(&run.watch(fault.clone()), &["No quorum"]);
+        let shown = Group::all(&run.frame(), &sides);
+        assert!(!shown[1].quorum.is_reached && shown[1].quorum.voters.usable == 1, "{fault:?}");
+        let before_the_partition = Frame { cut: Vec::new(), ..run.frame() };
+        assert_eq!(Group::all(&before_the_partition, &sides), shown, "preview with {fault:?}");
+    }
 }
 
 #[test]

@@ -98,17 +98,35 @@ fn check_quorum_label(session: &Session, group: &Group, replicas: &[Replica]) ->
     if region.epoch != session.frame().region.epoch {
         return Ok(());
     }
-    let can_vote = |peer: &&PeerId| {
-        region
-            .peer(**peer)
-            .is_some_and(|peer| group.stores.contains(&peer.store) && is_up(session, peer.store))
-    };
-    let has_majority = |voters: &[PeerId]| {
-        voters.is_empty() || 2 * voters.iter().filter(can_vote).count() > voters.len()
-    };
-    let has_quorum = has_majority(&leader.members.voters) && has_majority(&leader.members.outgoing);
-    ensure!(group.quorum.is_reached() == has_quorum, "{group:?}, but {:?}", leader.members);
+    let stores = region.peers.iter().map(|peer| peer.store);
+    let has_quorum = stores.filter(|store| group.stores.contains(store)).any(|candidate| {
+        let can_vote = |peer: &&PeerId| {
+            region.peer(**peer).is_some_and(|peer| {
+                group.stores.contains(&peer.store) && can_vote_for(session, peer.store, candidate)
+            })
+        };
+        let has_majority = |voters: &[PeerId]| {
+            voters.is_empty() || 2 * voters.iter().filter(can_vote).count() > voters.len()
+        };
+        has_majority(&leader.members.voters) && has_majority(&leader.members.outgoing)
+    });
+    ensure!(group.quorum.is_reached == has_quorum, "{group:?}, but {:?}", leader.members);
     Ok(())
+}
+
+/// Considers every fault except the partition.
+fn can_vote_for(session: &Session, voter: StoreId, candidate: StoreId) -> bool {
+    let frame = session.frame();
+    let is_working = |id| {
+        let store = frame.stores.iter().find(|store| store.id == id);
+        is_up(session, id) || store.is_some_and(|store| store.status == ProcessStatus::Starting)
+    };
+    let clogged = frame.links.iter().filter(|link| link.plan.clogged);
+    let mut broken = clogged.map(|link| (link.from, link.to)).chain(frame.blocked.iter().copied());
+    is_working(voter)
+        && is_working(candidate)
+        && !session.conductor.sim.conductor().is_disk_full(voter)
+        && !broken.any(|link| link == (voter, candidate) || link == (candidate, voter))
 }
 
 fn check_logs(logs: &LogsView, replicas: &[Replica]) -> Result<()> {

@@ -12,6 +12,7 @@
 use serde::Serialize;
 use types::{
     id::{OperationId, StoreId},
+    quorum::is_majority,
     sorted::{SortedMap, SortedSet},
     store::{Command, Region, RegionEpoch, Reply, ReplyError, Request, RequestId},
     time::{US_PER_MS, VirtualTime},
@@ -70,7 +71,7 @@ impl LeaderSearch {
     fn is_decided(&self, routes: &Routes, route: Option<&Route>) -> bool {
         let has_majority = |(store, region): (StoreId, &Region)| {
             routes.is_current(region)
-                && self.supporter_count(store) > region.peers.len() / 2
+                && is_majority(self.supporter_count(store), region.peers.len())
                 && route.is_none_or(|route| route.timed_out != Some(store))
         };
         self.pending.is_empty() || self.most_likely_leader(routes, route).is_some_and(has_majority)

@@ -11,17 +11,6 @@ use super::{PeerProjection, Projection, RegionView};
 /// Selects the stores that count toward a quorum.
 pub(crate) type StoreFilter<'a> = &'a dyn Fn(StoreId) -> bool;
 
-fn is_majority(voters: &[StoreId], counts: StoreFilter<'_>) -> bool {
-    2 * voters.iter().filter(|store| counts(**store)).count() > voters.len()
-}
-
-fn has_quorum(members: &Members, counts: StoreFilter<'_>) -> bool {
-    match &members.joint {
-        Some(joint) => is_majority(&joint.old, counts) && is_majority(&joint.new, counts),
-        None => is_majority(&members.voters, counts),
-    }
-}
-
 impl PeerProjection {
     pub(super) fn is_initialized(&self) -> bool {
         self.region.as_ref().is_some_and(|region| !region.peers.is_empty())
@@ -43,15 +32,6 @@ impl RegionView {
             .filter(|peer| counts(peer.store))
             .filter_map(|peer| self.member_on(peer.store))
             .collect()
-    }
-
-    fn newest_members(&self) -> Members {
-        let voters = self.region.peers.iter().filter(|peer| !self.learners.contains(&peer.id));
-        Members {
-            voters: voters.map(|peer| peer.store).collect(),
-            joint: self.joint.clone(),
-            is_learner: false,
-        }
     }
 }
 
@@ -79,7 +59,7 @@ impl Projection {
         if peers.is_empty() || (has_leader && peers.iter().all(|peer| counts(peer.store))) {
             return None;
         }
-        let newest = view.newest_members();
+        let newest = Members::newest(&view.region, &view.learners, view.joint.as_ref());
         let applied: Vec<Members> = view
             .members(counts)
             .into_iter()
@@ -88,8 +68,8 @@ impl Projection {
             .collect();
         // Without any applied membership, the stores have not reported their peers yet.
         let can_elect =
-            applied.is_empty() || applied.iter().any(|members| has_quorum(members, counts));
-        if can_elect && has_quorum(&newest, counts) {
+            applied.is_empty() || applied.iter().any(|members| members.is_quorum(counts));
+        if can_elect && newest.is_quorum(counts) {
             return None;
         }
         let missing: SortedSet<StoreId> = applied

@@ -2,8 +2,12 @@
 
 use serde::{Deserialize, Serialize};
 use types::{
-    id::{RegionId, StoreId},
+    id::{PeerId, RegionId, StoreId},
+    joint::JointVoters,
+    link::LinkOverride,
+    quorum::is_majority,
     raft::LogIndex,
+    store::Region,
 };
 
 use super::{Frame, Members, ProcessStatus, RegionFrame, StoreFrame};
@@ -21,34 +25,53 @@ pub struct Outage {
     pub critical: Vec<StoreId>,
 }
 
-/// How many voters of a configuration are running.
+/// How many voters of a configuration count toward a quorum.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Tally {
-    pub running: usize,
+    pub usable: usize,
     pub total: usize,
 }
 
 impl Tally {
-    #[must_use]
-    pub const fn is_majority(self) -> bool {
-        2 * self.running > self.total
+    fn new(voters: &[StoreId], counts: impl Fn(StoreId) -> bool) -> Self {
+        Self { usable: voters.iter().filter(|voter| counts(**voter)).count(), total: voters.len() }
+    }
+
+    const fn is_majority(self) -> bool {
+        is_majority(self.usable, self.total)
     }
 }
 
-/// The voters of the displayed region among a group of stores.
+/// The voters of a region among a group of stores.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Quorum {
     /// During joint consensus, the new voters.
     pub voters: Tally,
     /// The old voters, or `None` outside joint consensus.
     pub outgoing: Option<Tally>,
+    /// Whether the group can elect a leader and commit entries.
+    pub is_reached: bool,
 }
 
-impl Quorum {
-    /// Whether the group can elect a leader and commit entries.
+impl Members {
+    /// The membership of `region` as a whole, from the newest state that any peer has applied.
     #[must_use]
-    pub fn is_reached(&self) -> bool {
-        self.voters.is_majority() && self.outgoing.is_none_or(Tally::is_majority)
+    pub fn newest(region: &Region, learners: &[PeerId], joint: Option<&JointVoters>) -> Self {
+        Self { voters: region.voter_stores(learners), joint: joint.cloned(), is_learner: false }
+    }
+
+    /// Whether the voters for which `counts` returns `true` form a quorum.
+    #[must_use]
+    pub fn is_quorum(&self, counts: impl Fn(StoreId) -> bool) -> bool {
+        self.count(counts).is_reached
+    }
+
+    fn count(&self, counts: impl Fn(StoreId) -> bool) -> Quorum {
+        let incoming = self.joint.as_ref().map_or(&self.voters, |joint| &joint.new);
+        let voters = Tally::new(incoming, &counts);
+        let outgoing = self.joint.as_ref().map(|joint| Tally::new(&joint.old, &counts));
+        let is_reached = voters.is_majority() && outgoing.is_none_or(Tally::is_majority);
+        Quorum { voters, outgoing, is_reached }
     }
 }
 
@@ -64,38 +87,67 @@ impl Frame {
     /// Whether the peer of the displayed region on `store` is connected to a quorum.
     #[must_use]
     pub fn reaches_quorum(&self, store: StoreId) -> bool {
-        let shown = self.regions.iter().find(|shown| shown.region.id == self.region.id);
-        shown.is_none_or(|shown| !shown.without_quorum.contains(&store))
+        self.shown_region().is_none_or(|shown| !shown.without_quorum.contains(&store))
     }
-    /// Counts the running voters among `stores`, such as one side of a partition.
+
+    /// The newest membership that any peer of the displayed region has applied.
     #[must_use]
-    pub fn quorum_among(&self, stores: &[StoreId]) -> Quorum {
-        let running: Vec<&StoreFrame> = self
-            .stores
-            .iter()
-            .filter(|store| stores.contains(&store.id))
-            .filter(|store| matches!(store.status, ProcessStatus::Up | ProcessStatus::Late))
-            .collect();
-        let members = self.newest_members();
-        let tally = |voters: &[StoreId]| Tally {
-            running: running.iter().filter(|store| voters.contains(&store.id)).count(),
-            total: voters.len(),
-        };
-        Quorum {
-            voters: tally(members.joint.as_ref().map_or(&members.voters, |joint| &joint.new)),
-            outgoing: members.joint.as_ref().map(|joint| tally(&joint.old)),
+    pub fn newest_members(&self) -> Members {
+        match self.shown_region() {
+            Some(shown) => Members::newest(&self.region, &shown.learners, shown.joint.as_ref()),
+            None => Members::newest(&self.region, &[], None),
         }
     }
 
-    fn newest_members(&self) -> Members {
-        let shown = self.regions.iter().find(|shown| shown.region.id == self.region.id);
-        let learners = shown.map_or(&[][..], |shown| &shown.learners);
-        let voters = self.region.peers.iter().filter(|peer| !learners.contains(&peer.id));
-        Members {
-            voters: voters.map(|peer| peer.store).collect(),
-            joint: shown.and_then(|shown| shown.joint.clone()),
-            is_learner: false,
+    /// Counts the voters of the displayed region that could vote for the best-connected member on
+    /// `side`. For a side of the current partition, the verdict is that of
+    /// [`RegionFrame::without_quorum`]. For any other group, the count predicts it.
+    #[must_use]
+    pub fn quorum_among(&self, side: &[StoreId]) -> Quorum {
+        let members = self.newest_members();
+        let mut candidates = side.to_vec();
+        candidates.retain(|store| self.region.peer_on(*store).is_some());
+        let count_for = |candidate| {
+            members.count(|voter| side.contains(&voter) && self.can_vote_for(voter, candidate))
+        };
+        let best = candidates
+            .iter()
+            .copied()
+            .filter(|candidate| self.working_store(*candidate).is_some())
+            .map(count_for)
+            .max_by_key(|quorum| (quorum.is_reached, quorum.voters.usable));
+
+        let mut quorum = best.unwrap_or_else(|| members.count(|_| false));
+        if let Some(shown) = self.shown_region()
+            && self.cut.iter().any(|group| group == side)
+        {
+            quorum.is_reached =
+                candidates.iter().any(|store| !shown.without_quorum.contains(store));
         }
+        quorum
+    }
+
+    /// Ignores the partition, which the caller may be about to replace.
+    fn can_vote_for(&self, voter: StoreId, candidate: StoreId) -> bool {
+        let is_open = |from, to| {
+            let is_clogged =
+                |link: &LinkOverride| link.from == from && link.to == to && link.plan.clogged;
+            !self.blocked.contains(&(from, to)) && !self.links.iter().any(is_clogged)
+        };
+        self.working_store(voter).is_some_and(|store| !store.disk_full)
+            && is_open(voter, candidate)
+            && is_open(candidate, voter)
+    }
+
+    /// The store `id`, unless it is down or paused.
+    fn working_store(&self, id: StoreId) -> Option<&StoreFrame> {
+        use ProcessStatus::{Late, Starting, Up};
+        let store = self.stores.iter().find(|store| store.id == id)?;
+        matches!(store.status, Starting | Up | Late).then_some(store)
+    }
+
+    fn shown_region(&self) -> Option<&RegionFrame> {
+        self.regions.iter().find(|shown| shown.region.id == self.region.id)
     }
 }
 

@@ -23,12 +23,6 @@ use types::{
 
 use crate::cluster::pending::{Lateness, Pending};
 
-/// Whether `votes` of `voters` are a majority.
-#[must_use]
-pub const fn is_majority(votes: usize, voters: usize) -> bool {
-    votes > voters / 2
-}
-
 /// Whether the store's process is alive, even if paused.
 #[must_use]
 pub fn is_alive(status: &ProcessStatus) -> bool {

@@ -4,11 +4,12 @@
 use frames::{ProcessStatus, StoreFrame};
 use types::{
     id::StoreId,
+    quorum::is_majority,
     raft::Preset,
     store::{PeerMeta, Region},
 };
 
-use crate::cluster::{Cluster, disabled_reason::DisabledReason, is_alive, is_majority};
+use crate::cluster::{Cluster, disabled_reason::DisabledReason, is_alive};
 
 impl<'a> Cluster<'a> {
     pub(crate) fn shown_region(self) -> Result<&'a Region, DisabledReason> {

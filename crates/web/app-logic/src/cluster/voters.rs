@@ -5,10 +5,11 @@ use frames::StoreFrame;
 use types::{
     id::StoreId,
     joint::JointVoters,
+    quorum::{is_majority, majority},
     raft::{LogIndex, Role},
 };
 
-use crate::cluster::{Cluster, is_alive, is_majority, store_state};
+use crate::cluster::{Cluster, is_alive, store_state};
 
 /// Progress toward the two majorities of a joint configuration.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -44,7 +45,7 @@ impl VoterSet {
     /// The number of additional voters needed for a majority.
     #[must_use]
     pub fn missing_for_majority(&self) -> usize {
-        (self.voters.len() / 2 + 1).saturating_sub(self.count())
+        majority(self.voters.len()).saturating_sub(self.count())
     }
 }
 
@@ -132,7 +133,7 @@ impl<'a> Cluster<'a> {
     /// The quorum size.
     #[must_use]
     pub fn quorum(self) -> usize {
-        self.voter_count() / 2 + 1
+        majority(self.voter_count())
     }
 
     /// The number of voters in the shown region.
@@ -147,9 +148,6 @@ impl<'a> Cluster<'a> {
         let Some(region) = self.region() else {
             return self.stores();
         };
-        let mut stores: Vec<StoreId> = region.peers.iter().map(|peer| peer.store).collect();
-        stores.retain(|store| !self.is_learner(*store));
-        stores.sort();
-        stores
+        region.voter_stores(self.learners())
     }
 }

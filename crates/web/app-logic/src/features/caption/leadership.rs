@@ -2,7 +2,7 @@
 
 use frames::{Frame, Members, ProcessStatus, StoreFrame};
 use i18n::{Key, key, message};
-use types::{id::StoreId, raft::Role};
+use types::{id::StoreId, quorum::majority, raft::Role};
 
 use super::{Caption, store_message};
 use crate::text::{Arg, Message};
@@ -111,7 +111,7 @@ pub(super) struct Quorum {
 
 impl Quorum {
     pub(super) fn new(frame: &Frame, store: &StoreFrame) -> Self {
-        let members = store.members.clone().unwrap_or_else(|| newest_members(frame));
+        let members = store.members.clone().unwrap_or_else(|| frame.newest_members());
         Self::of(frame, members)
     }
 
@@ -131,13 +131,7 @@ impl Quorum {
 
     /// Whether the voters for which `agrees` returns `true` form a quorum.
     pub(super) fn is_reached(&self, agrees: impl Fn(StoreId) -> bool) -> bool {
-        let has_majority = |voters: &[StoreId]| {
-            voters.iter().filter(|voter| agrees(**voter)).count() > voters.len() / 2
-        };
-        match &self.members.joint {
-            Some(joint) => has_majority(&joint.old) && has_majority(&joint.new),
-            None => has_majority(&self.members.voters),
-        }
+        self.members.is_quorum(agrees)
     }
 
     /// The message `key` with the argument `quorum`, such as "3 of the 5 stores".
@@ -145,7 +139,7 @@ impl Quorum {
         let quorum = if self.is_joint() {
             message!("caption-both-majorities").into()
         } else {
-            self.fraction(self.members.voters.len() / 2 + 1)
+            self.fraction(majority(self.members.voters.len()))
         };
         message!(key, quorum)
     }
@@ -194,20 +188,6 @@ pub(super) fn are_connected(frame: &Frame, a: StoreId, b: StoreId) -> bool {
     !is_blocked && frame.cut.iter().all(|group| group.contains(&a) == group.contains(&b))
 }
 
-/// The newest membership that any peer of the shown region has applied.
-fn newest_members(frame: &Frame) -> Members {
-    let shown = frame.regions.iter().find(|entry| entry.region.id == frame.region.id);
-    let mut voters: Vec<StoreId> = frame
-        .region
-        .peers
-        .iter()
-        .filter(|peer| shown.is_none_or(|entry| !entry.learners.contains(&peer.id)))
-        .map(|peer| peer.store)
-        .collect();
-    voters.sort();
-    Members { voters, joint: shown.and_then(|entry| entry.joint.clone()), is_learner: false }
-}
-
 /// Whether no leader has ever appended an entry.
 fn is_new_cluster(frame: &Frame) -> bool {
     frame.stores.iter().all(|store| store.entries.is_empty() && store.role != Role::Leader)
@@ -226,7 +206,7 @@ pub(super) fn describe_candidate(frame: &Frame, candidate: &StoreFrame) -> Capti
 }
 
 fn describe_lost_quorum(frame: &Frame) -> Caption {
-    let quorum = Quorum::of(frame, newest_members(frame));
+    let quorum = Quorum::of(frame, frame.newest_members());
     let is_quorum_running =
         quorum.is_reached(|voter| find_store(frame, voter).is_some_and(is_running));
     let reason = if is_quorum_running {

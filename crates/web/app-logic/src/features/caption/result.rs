@@ -4,9 +4,10 @@ use frames::{Frame, ProcessStatus, RegionEventKind, action::Action};
 use i18n::{format::display_bytes, key, message};
 use types::{
     data::DataKey,
-    id::{PeerId, RegionId, StoreId},
+    id::{RegionId, StoreId},
+    quorum::majority,
     scheduler::{OperatorRequest, OperatorStep},
-    store::{AdminCommand, Region},
+    store::AdminCommand,
 };
 
 use super::{Caption, leadership::find_store, report::Report, snapshot, store_message};
@@ -157,9 +158,9 @@ impl Report<'_> {
     }
 
     fn describe_voters(self) -> Option<Caption> {
-        let old = voters(self.before().region.as_ref()?, &self.before().learners);
+        let old = self.before().region.as_ref()?.voter_stores(&self.before().learners);
         let current = self.region()?;
-        let new = voters(&current.region, &current.learners);
+        let new = current.region.voter_stores(&current.learners);
         let added: Vec<_> = new.iter().filter(|store| !old.contains(store)).collect();
         let removed: Vec<_> = old.iter().filter(|store| !new.contains(store)).collect();
         let title = match (&added[..], &removed[..]) {
@@ -179,7 +180,7 @@ impl Report<'_> {
         let change = message!(
             self.message(key!("caption-voters")),
             new = join_stores(&new, " "),
-            quorum = new.len() / 2 + 1
+            quorum = majority(new.len())
         );
         let compaction =
             self.has_compacted_first_entry().then(|| message!("caption-first-entry-compacted"));
@@ -222,15 +223,4 @@ fn listed_keys(frame: &Frame, region: RegionId) -> &[DataKey] {
         }
         None => &[],
     }
-}
-
-pub(super) fn voters(region: &Region, learners: &[PeerId]) -> Vec<StoreId> {
-    let mut stores: Vec<StoreId> = region
-        .peers
-        .iter()
-        .filter(|peer| !learners.contains(&peer.id))
-        .map(|peer| peer.store)
-        .collect();
-    stores.sort();
-    stores
 }

@@ -10,7 +10,6 @@ use super::{
     Caption, NEWS_US,
     leadership::{find_store, is_running},
     report::Report,
-    result::voters,
 };
 use crate::text::Message;
 
@@ -84,7 +83,7 @@ pub(super) fn is_moving_leader(frame: &Frame) -> bool {
 
 /// Whether the region has fewer running voters than it should have, or a voter that is down.
 fn needs_repair(frame: &Frame, region: &RegionFrame) -> bool {
-    let voters = voters(&region.region, &region.learners);
+    let voters = region.region.voter_stores(&region.learners);
     let is_lost = |store: &StoreId| !find_store(frame, *store).is_some_and(is_running);
     (voters.len() as u64) < frame.settings.scheduler_options().max_replicas
         || voters.iter().any(is_lost)

@@ -4,6 +4,7 @@
 use i18n::{Key, key, message};
 use types::{
     id::{PeerId, RegionId, StoreId},
+    quorum::is_majority,
     raft::{LogIndex, LogPosition, Role},
     store::Region,
     verdict::{HistoryOp, HistoryVerdict, Invariant, TraceEvent, Violation},
@@ -60,7 +61,7 @@ pub fn describe_violation(
     other: Option<StoreId>,
 ) -> Message {
     let with_index = violation.index > LogIndex::ZERO;
-    let minority = holders.filter(|(holders, voters)| *holders <= voters / 2);
+    let minority = holders.filter(|(holders, voters)| !is_majority(*holders, *voters));
     let key = match violation.invariant {
         Invariant::ElectionSafety if other.is_some() => key!("broke-two-leaders"),
         Invariant::ElectionSafety => key!("broke-leader"),

@@ -5,11 +5,12 @@ mod explanation;
 use frames::StoreFrame;
 use types::{
     id::StoreId,
+    quorum::is_majority,
     raft::{EntryBrief, LogIndex, LogPosition, Term},
 };
 
 use crate::cluster::{
-    Cluster, is_majority,
+    Cluster,
     log::{Slot, slot},
 };
 

@@ -6,7 +6,9 @@ use frames::{
 };
 use i18n::{Key, key};
 use serde::{Deserialize, Serialize};
-use types::{admin::AdminState, id::StoreId, raft::Role, store::AdminCommand};
+use types::{
+    admin::AdminState, id::StoreId, quorum::tolerated_failures, raft::Role, store::AdminCommand,
+};
 
 use super::GuideMsg;
 use crate::{
@@ -218,8 +220,8 @@ pub(super) fn cut_off_leader(page: &Page) -> Result<Action, DisabledReason> {
     }
     stores.sort_by_key(|store| *store < leader);
     let is_quorum =
-        |side| page.session.frame().is_some_and(|frame| frame.quorum_among(side).is_reached());
-    let size = (1..stores.len().div_ceil(2)).rfind(|size| is_quorum(&stores[*size..]));
+        |side| page.session.frame().is_some_and(|frame| frame.quorum_among(side).is_reached);
+    let size = (1..=tolerated_failures(stores.len())).rfind(|size| is_quorum(&stores[*size..]));
     let (minority, majority) = stores.split_at(size.unwrap_or(1));
     let sorted = |side: &[StoreId]| {
         let mut side = side.to_vec();

@@ -5,6 +5,7 @@ use i18n::{Key, key, message};
 use protocol::DiskKind;
 use types::{
     id::StoreId,
+    quorum::majority,
     raft::{LogIndex, Role},
 };
 
@@ -217,5 +218,5 @@ fn describe_quorum(page: &Page, store: &StoreFrame, key: Key) -> Message {
         return message!("joint-majorities");
     }
     let voters = page.cluster().voters_seen_by(store).len();
-    message!(key, quorum = (voters / 2 + 1).to_string(), voters = voters.to_string())
+    message!(key, quorum = majority(voters).to_string(), voters = voters.to_string())
 }

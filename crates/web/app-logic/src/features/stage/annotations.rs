@@ -202,8 +202,8 @@ mod tests {
     }
 
     fn partition(stores: &[StoreId], minority: usize) -> Vec<Group> {
-        let voters = Tally { running: 1, total: 5 };
-        let quorum = Quorum { voters, outgoing: None };
+        let voters = Tally { usable: 1, total: 5 };
+        let quorum = Quorum { voters, outgoing: None, is_reached: false };
         [&stores[..minority], &stores[minority..]]
             .map(|stores| Group { stores: stores.to_vec(), quorum })
             .to_vec()

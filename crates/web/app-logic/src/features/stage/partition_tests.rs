@@ -90,12 +90,12 @@ fn partition_tool_requires_open_cluster() {
 
 #[test]
 fn label_says_what_it_counts_if_a_store_is_down() {
-    let label = |running| {
-        let voters = Tally { running, total: 5 };
-        let quorum = Quorum { voters, outgoing: None };
+    let label = |usable| {
+        let voters = Tally { usable, total: 5 };
+        let quorum = Quorum { voters, outgoing: None, is_reached: true };
         let group = Group { stores: (1..=4).map(StoreId::new).collect(), quorum };
         english().translate(&group.label())
     };
     assert_eq!(label(4), "4 of 5: quorum");
-    assert_eq!(label(3), "3 of 5 voters up: quorum");
+    assert_eq!(label(3), "3 of 5 can vote: quorum");
 }

@@ -30,7 +30,7 @@ pub struct Group {
 }
 
 impl Group {
-    /// Counts each group's quorum by the configuration that its own stores have applied.
+    /// Returns no groups unless there is a partition.
     #[must_use]
     pub fn all(frame: &Frame, groups: &[Vec<StoreId>]) -> Vec<Self> {
         groups
@@ -42,35 +42,35 @@ impl Group {
 
     #[must_use]
     pub fn verdict(&self) -> Message {
-        if self.quorum.is_reached() { message!("side-quorum") } else { message!("side-no-quorum") }
+        if self.quorum.is_reached { message!("side-quorum") } else { message!("side-no-quorum") }
     }
 
     /// The verdict with the counts behind it.
     #[must_use]
     pub fn label(&self) -> Message {
-        let ratio = |tally: Tally| format!("{}/{}", tally.running, tally.total);
+        let ratio = |tally: Tally| format!("{}/{}", tally.usable, tally.total);
         let voters = self.quorum.voters;
         let label = match self.quorum.outgoing {
             Some(old) => {
                 message!("side-joint", old = ratio(old), new = ratio(voters))
             }
-            None if voters.running == 0 => message!("side-no-voter"),
+            None if voters.usable == 0 => message!("side-no-voter"),
             None => {
                 let key = if self.counts_every_store() {
                     key!("side-count")
                 } else {
-                    key!("side-count-up")
+                    key!("side-count-usable")
                 };
-                message!(key, votes = voters.running, voters = voters.total)
+                message!(key, votes = voters.usable, voters = voters.total)
             }
         };
         message!(label, verdict = self.verdict())
     }
 
-    /// Whether the count is simply the size of the group: all its stores are up and vote, in a
-    /// single configuration.
+    /// Whether the count is simply the size of the group: all its stores can vote, in a single
+    /// configuration.
     pub(super) fn counts_every_store(&self) -> bool {
-        self.quorum.outgoing.is_none() && self.quorum.voters.running == self.stores.len()
+        self.quorum.outgoing.is_none() && self.quorum.voters.usable == self.stores.len()
     }
 }
 

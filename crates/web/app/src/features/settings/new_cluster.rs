@@ -2,7 +2,7 @@
 
 use app_logic::{Msg, features::settings::SettingsMsg, text::variants};
 use i18n::{key, message};
-use types::raft::Preset;
+use types::{quorum, raft::Preset};
 use ui::{Button, Choice, Dialog, Segmented, Variant, field_value};
 use yew::prelude::*;
 
@@ -97,7 +97,7 @@ fn StoreCount() -> Html {
     let chosen = use_selector(|page| page.settings.setting_field_text(&page.context(), "stores"));
     let tolerated_failures = *use_selector(|page| {
         let settings = page.settings.form_settings(&page.context()).ok()?;
-        Some(settings.replicas.min(settings.stores).saturating_sub(1) as usize / 2)
+        Some(quorum::tolerated_failures(settings.replicas.min(settings.stores) as usize))
     });
     let options: Vec<_> = (3..=9)
         .map(|count: u8| Choice {

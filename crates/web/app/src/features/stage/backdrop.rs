@@ -30,7 +30,7 @@ pub(super) fn Backdrop(props: &BackdropProps) -> Html {
         html! {
             <g class={classes!(
                 "partition",
-                group.quorum.is_reached().then_some("partition--quorum"),
+                group.quorum.is_reached.then_some("partition--quorum"),
             )}>
                 <path class="partition__bridge" d={path_data(&runs.concat())} />
                 <path class="partition__tint"
@@ -66,14 +66,14 @@ pub(super) fn GroupLabels(props: &GroupLabelsProps) -> Html {
             Some(_) => classes!(
                 "stage__label",
                 "partition__label",
-                group.quorum.is_reached().then_some("partition__label--quorum")
+                group.quorum.is_reached.then_some("partition__label--quorum")
             ),
             None => classes!("visually-hidden"),
         };
         html! {
             <p {class} style={slot.map(|slot| slot.rect.style())}
                 data-testid={if props.subjects.is_preview { "partition-side" } else { "island" }}
-                data-stores={numbers.join(" ")} data-quorum={group.quorum.is_reached().to_string()}>
+                data-stores={numbers.join(" ")} data-quorum={group.quorum.is_reached.to_string()}>
                 <span class="visually-hidden">{ names.join(", ") }{ ": " }</span>
                 { t.translate(&if is_short { group.verdict() } else { group.label() }) }
             </p>

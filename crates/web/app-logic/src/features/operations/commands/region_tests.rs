@@ -305,10 +305,10 @@ fn only_stores_with_a_peer_count_as_voters() {
 fn down_or_paused_stores_do_not_count_for_quorum() {
     for status in [ProcessStatus::Crashed, ProcessStatus::Paused] {
         let mut frame = frame_with_two_regions();
-        assert!(frame.quorum_among(&[S1, S2]).is_reached());
+        assert!(frame.quorum_among(&[S1, S2]).is_reached);
         let store = frame.stores.iter_mut().find(|store| store.id == S2);
         store.expect("S2 should exist").status = status;
-        assert!(!frame.quorum_among(&[S1, S2]).is_reached());
+        assert!(!frame.quorum_among(&[S1, S2]).is_reached);
         let model = open_page(frame);
         assert_eq!(
             (model.cluster().count_running_voters(&[S1, S2]), model.cluster().voter_count()),

@@ -3,7 +3,7 @@
 
 use frames::{action::Action, permission::Permission};
 use i18n::key;
-use types::{id::StoreId, store::AdminCommand};
+use types::{id::StoreId, quorum::tolerated_failures, store::AdminCommand};
 
 use crate::{
     Msg,
@@ -52,7 +52,7 @@ pub fn change_voters_action(session: &Session, stage: &Stage) -> Result<Action, 
     // The region could neither complete nor revert a change to voters that cannot start.
     let stores = session.frame().into_iter().flat_map(|frame| &frame.stores);
     let corrupt = stores.filter(|store| store.is_corrupt && chosen.contains(&store.id));
-    if 2 * corrupt.count() >= chosen.len() {
+    if corrupt.count() > tolerated_failures(chosen.len()) {
         return Err(DisabledReason::VotersGone);
     }
     let remaining: Vec<StoreId> = old.into_iter().filter(|store| chosen.contains(store)).collect();
@@ -204,7 +204,7 @@ mod tests {
             (&store_ids([3, 4, 5]), false),
             (&store_ids([2, 3, 4]), true),
         ] {
-            assert_eq!(frame.quorum_among(group).is_reached(), has, "{group:?}");
+            assert_eq!(frame.quorum_among(group).is_reached, has, "{group:?}");
         }
         let last = LogIndex::new(8);
         assert_eq!(model.cluster().missing_majorities(last), Some((false, true)));
