@@ -122,7 +122,8 @@ impl Operator {
             (OperatorEnd::TimedOut, Some(OperatorStep::TransferLeader { to }), _) => {
                 AdminError::TransferFailed(to.store)
             }
-            (OperatorEnd::TimedOut, Some(OperatorStep::Split { key: None }), _) => {
+            (OperatorEnd::TooFewKeys, ..)
+            | (OperatorEnd::TimedOut, Some(OperatorStep::Split { key: None }), _) => {
                 AdminError::TooFewKeys
             }
             (OperatorEnd::Unreachable, _, Some(target)) => AdminError::PeerDown(target.store),
@@ -154,8 +155,8 @@ impl Operator {
     /// Sets the deadline for the next step. Three kinds of step have a shorter timeout:
     ///
     /// - A leadership transfer blocks writes, and the leader may be unable to reach the target.
-    /// - A region with fewer than two keys cannot be split. With a long timeout, it would split
-    ///   unexpectedly long after the request.
+    /// - A region with fewer than two keys cannot be split, and its leader does not report that
+    ///   while it has a backlog. With a long timeout, it would split long after the request.
     /// - A merge waits for every replica, and would keep the region from being repaired.
     fn reset_step_deadline(&mut self, now: StoreTime) {
         self.deadline = match self.remaining_steps().first() {

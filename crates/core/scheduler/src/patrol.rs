@@ -94,7 +94,7 @@ impl Scheduler {
     /// leader, the operator continues with it. Otherwise it is canceled, and the replica that it
     /// added is removed. TinyKV keeps this replica, which then counts toward the quorum size
     /// although it may never have any data.
-    fn abandon_step(&mut self, region: RegionId, end: OperatorEnd, output: &mut Output) {
+    pub(crate) fn abandon_step(&mut self, region: RegionId, end: OperatorEnd, output: &mut Output) {
         let Some(info) = self.cluster.map().get(region).cloned() else {
             self.operators.end_operator(region, end);
             return;

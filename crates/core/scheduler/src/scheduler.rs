@@ -244,6 +244,9 @@ impl Scheduler {
                 self.handle_ask_split(from, region, key, output)
             }
             ToScheduler::AskPeerIds(change) => self.handle_ask_peer_ids(from, change, output),
+            ToScheduler::TooFewKeys { region, epoch } => {
+                self.handle_too_few_keys(from, *region, *epoch, output)
+            }
             ToScheduler::ValidatePeer { region, epoch, peer } => {
                 if peer.store != from {
                     return Err(Refused::UnknownMember);
@@ -381,6 +384,28 @@ impl Scheduler {
         match &mut self.region_ids {
             Some(region_ids) => region_ids.hold(new_region, from, response),
             None => output.from_scheduler.push((from, response)),
+        }
+        Ok(())
+    }
+
+    /// Ends the operator that tries to split `region` in half.
+    fn handle_too_few_keys(
+        &mut self,
+        from: StoreId,
+        region: RegionId,
+        epoch: RegionEpoch,
+        output: &mut Output,
+    ) -> Result<(), Refused> {
+        let info = self.cluster.map().get(region).ok_or(Refused::UnknownRegion)?;
+        if info.leader_store() != Some(from) {
+            return Err(Refused::BadLeader);
+        }
+        if info.epoch() != epoch {
+            return Err(Refused::StaleEpoch);
+        }
+        let steps = self.operators.get(region).map(Operator::remaining_steps);
+        if let Some([OperatorStep::Split { key: None }, ..]) = steps {
+            self.abandon_step(region, OperatorEnd::TooFewKeys, output);
         }
         Ok(())
     }

@@ -4,9 +4,10 @@
 use types::{
     admin::{AdminError, AdminState},
     id::{PeerId, RegionId},
+    io::Input,
     scheduler::{
         DownPeer, FromScheduler, OperatorEnd, OperatorReason, OperatorRequest, OperatorStep,
-        RegionHeartbeat, SchedulerOptions,
+        RegionHeartbeat, SchedulerOptions, ToScheduler,
     },
     store::PeerMeta,
 };
@@ -469,6 +470,23 @@ fn split_step_uses_short_timeout() {
     let operator = rig.scheduler.operators().running().next().cloned();
     let deadline = operator.map(|operator| operator.deadline().get());
     assert_eq!(deadline, Some(rig.now.get() + passive_options().leader_operator_us));
+}
+
+#[test]
+fn only_current_leader_ends_a_split_for_too_few_keys() {
+    let current = first_region().epoch;
+    for (key, from, epoch, end) in [
+        (None, 1, current, Some(OperatorEnd::TooFewKeys)),
+        (None, 2, current, None),
+        (None, 1, epoch(0, 0), None),
+        (Some("m".into()), 1, current, None),
+    ] {
+        let mut rig = scheduler_with_five_stores(passive_options());
+        rig.request_operator(OperatorRequest::Split { region: R1, key });
+        let message = ToScheduler::TooFewKeys { region: R1, epoch };
+        rig.deliver(vec![Input::ToScheduler { from: store(from), message }]);
+        assert_eq!(last_operator_outcome(&rig), end, "from S{from} at {epoch}");
+    }
 }
 
 #[test]

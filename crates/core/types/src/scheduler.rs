@@ -129,6 +129,11 @@ pub enum ToScheduler {
     },
     /// Requests one peer ID for each store in [`VoterChange::added`].
     AskPeerIds(VoterChange),
+    /// A leader's response to an [`OperatorStep::Split`] without a key, if it has no key to choose.
+    TooFewKeys {
+        region: RegionId,
+        epoch: RegionEpoch,
+    },
 }
 
 /// A user's membership change that is waiting for the IDs of its new peers.
@@ -424,6 +429,8 @@ pub enum OperatorEnd {
     RegionGone,
     /// The user canceled the operator or made another request for the region.
     Canceled,
+    /// The region's leader has found no key at which to split it.
+    TooFewKeys,
 }
 
 /// An operator: a sequence of steps that changes one region.

@@ -55,9 +55,10 @@ impl IdAllocator {
                     new_peers: region.peers.iter().map(|_| self.allocate_peer_ids(1)).collect(),
                 })
             }
-            ToScheduler::Region(_) | ToScheduler::Store(_) | ToScheduler::ValidatePeer { .. } => {
-                None
-            }
+            ToScheduler::Region(_)
+            | ToScheduler::Store(_)
+            | ToScheduler::ValidatePeer { .. }
+            | ToScheduler::TooFewKeys { .. } => None,
         }
     }
 

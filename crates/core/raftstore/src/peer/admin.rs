@@ -73,6 +73,16 @@ impl Peer {
             OperatorStep::TransferLeader { to } => {
                 self.start_guarded_step(GuardedStep::Transfer { to }, None, ctx)
             }
+            OperatorStep::Split { key: None } => {
+                let result = self.run_operator_step(step, None, ctx);
+                // An entry that is not applied yet may add a key before the scheduler retries.
+                let has_backlog = self.applied < self.raft.log().last_index();
+                if result == Err(AdminError::TooFewKeys) && !has_backlog {
+                    let (region, epoch) = (self.region.id, self.region.epoch);
+                    ctx.output.to_scheduler.push(ToScheduler::TooFewKeys { region, epoch });
+                }
+                result
+            }
             _ => self.run_operator_step(step, None, ctx),
         }
     }

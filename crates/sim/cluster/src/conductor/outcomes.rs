@@ -248,7 +248,7 @@ impl<'a> Attempt<'a> {
     }
 }
 
-/// Whether `event` can make the leader of a region start a change.
+/// Whether `event` can make the leader of a region start a change, or the scheduler end one.
 fn carries_step(event: &Event, id: RegionId) -> bool {
     match event {
         Event::FromScheduler { message, .. } => match &**message {
@@ -261,6 +261,7 @@ fn carries_step(event: &Event, id: RegionId) -> bool {
         Event::ToScheduler { message, .. } => match &**message {
             ToScheduler::AskSplit { region, .. } => region.id == id,
             ToScheduler::AskPeerIds(change) => change.region == id,
+            ToScheduler::TooFewKeys { region, .. } => *region == id,
             _ => false,
         },
         Event::Message(flight) => {

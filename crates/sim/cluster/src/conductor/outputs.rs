@@ -24,8 +24,8 @@ use crate::{
     slot::{ProcessState, Timer},
 };
 
-/// Hashes an output without its facts (reports such as "became leader"). Facts are only diagnostic,
-/// so later versions can report more of them without breaking old recordings.
+/// Hashes an output without its facts (reports such as "became leader"). Later versions can then
+/// report more facts without breaking old recordings.
 fn hash_without_facts(output: &mut Output) -> u64 {
     let facts = std::mem::take(&mut output.facts);
     let hash = fingerprint::hash(output);

@@ -8,7 +8,7 @@ use types::{
     },
     id::PeerId,
     scheduler::OperatorRequest,
-    store::AdminCommand,
+    store::{AdminCommand, Command},
 };
 
 use super::{R1, Run, remove, to_s1, to_scheduler};
@@ -118,6 +118,25 @@ fn dead_store_that_blocks_a_request_can_be_removed() {
         assert_eq!(run.results(1), [Done]);
         assert_eq!(run.members(), [1, 2, 3]);
     }
+}
+
+fn split_in_half() -> Action {
+    to_scheduler(OperatorRequest::Split { region: R1, key: None })
+}
+
+#[test]
+fn split_of_a_single_key_fails_at_once() {
+    let mut run = Run::new(5);
+    run.play([(split_in_half(), 0), (remove(5), 500)]);
+    assert_eq!(run.results(2), [Failed(AdminError::TooFewKeys), Done]);
+}
+
+#[test]
+fn split_counts_a_key_that_is_being_written() {
+    let mut run = Run::new(5);
+    let put = Action::Submit { command: Command::put("b", "2"), via: Some(store(1)) };
+    run.play([(put, 0), (split_in_half(), 2_000)]);
+    assert_eq!(run.results(1), [Done]);
 }
 
 #[test]
