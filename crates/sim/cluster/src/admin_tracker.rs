@@ -68,8 +68,9 @@ impl Phase {
     }
 }
 
+/// The open administrative requests, and the most recent finished ones.
 #[derive(Debug, Clone, Default, Serialize)]
-pub(crate) struct AdminTracker {
+pub struct AdminTracker {
     /// In submission order.
     requests: Vec<TrackedRequest>,
     last_id: AdminId,
@@ -141,6 +142,12 @@ impl AdminTracker {
     pub(crate) fn status(&self, id: AdminId) -> Option<AdminStatus> {
         let request = self.requests.iter().find(|request| request.id == id)?;
         Some(AdminStatus { state: request.phase.state(), delivery: request.delivery() })
+    }
+
+    /// Whether the request has reached its owner. The page does not show this.
+    #[must_use]
+    pub fn is_delivered(&self, id: AdminId) -> bool {
+        self.status(id).is_some_and(|status| status.delivery.is_some())
     }
 
     pub(crate) fn get(&self, id: AdminId) -> &TrackedRequest {

@@ -39,6 +39,7 @@ pub mod sim;
 mod slot;
 mod workload;
 
+pub use crate::admin_tracker::AdminTracker;
 pub use crate::conductor::{ClientInput, ClusterConfig, Conductor, UI_CLIENT, has_voted};
 pub use crate::fault_counts::FaultCounts;
 pub use crate::host_event::{HostEvent, Observed};

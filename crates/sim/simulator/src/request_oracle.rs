@@ -2,9 +2,11 @@
 //!
 //! A request ends exactly once, and each cause is true when it is reported. The requests that are
 //! done, replayed in the order in which they ended, give the voters and ranges that the stores
-//! have. The conductor derives results from the stores' outputs, so this reads their memory.
+//! have. A transfer, a compaction or a snapshot that has failed has no effect, then or later. The
+//! conductor derives results from the stores' outputs, so this reads their memory.
 
 mod causes;
+mod execution;
 mod layout;
 
 use std::collections::BTreeMap;
@@ -17,12 +19,15 @@ use frames::{
 use types::{
     admin::{AdminError, AdminId, AdminState},
     id::{RegionId, StoreId},
-    raft::{LogIndex, Role},
+    raft::{LogIndex, Role, Term},
     store::Region,
     time::{US_PER_MS, VirtualTime},
 };
 
-use self::layout::{Layout, Regions};
+use self::{
+    execution::Execution,
+    layout::{Layout, Regions},
+};
 
 /// A region may split by itself if its size limit is below this many bytes.
 const REACHABLE_REGION_BYTES: u64 = 1 << 20;
@@ -59,14 +64,25 @@ struct Watched {
     /// `None` if there is no effect to look for.
     start: Option<Start>,
     has_had_effect: bool,
+    is_delivered: bool,
+    /// `None` if the layout shows the effect, or if nothing has been started.
+    execution: Option<Execution>,
 }
 
-/// The state of a request's region when the request started.
+/// The state of a request's region just before the request was delivered.
 #[derive(Debug, Clone)]
 struct Start {
     goal: AdminGoal,
     region: Region,
-    truncated: BTreeMap<StoreId, LogIndex>,
+    /// The highest term of a running leader.
+    term: Term,
+    logs: BTreeMap<StoreId, LogRange>,
+}
+
+#[derive(Debug, Clone, Copy)]
+struct LogRange {
+    truncated: LogIndex,
+    last: LogIndex,
 }
 
 /// One running replica.
@@ -106,6 +122,10 @@ impl RequestOracle {
         let mut before_reload = Vec::new();
         if std::mem::replace(&mut self.segment, conductor.event().segment) != self.segment {
             before_reload.extend(std::mem::take(&mut self.requests).into_values());
+            // No leadership survives a reload, so a transfer has no effect that could be reported.
+            for request in &mut before_reload {
+                request.execution.take_if(|execution| matches!(execution, Execution::Transfer(_)));
+            }
         }
 
         let mut listed = BTreeMap::new();
@@ -120,6 +140,7 @@ impl RequestOracle {
                 .unwrap_or_else(|| Watched::new(sim, &self.regions, &operation));
             let was_open = !request.state.is_final();
             request.update(sim, &self.regions, &operation, self.max_running_ms)?;
+            request.check_failure(sim)?;
             if was_open && request.state.is_final() {
                 self.expected = self.expected.take().and_then(|layout| request.apply(layout));
             }
@@ -178,6 +199,8 @@ impl Watched {
             started_at: sim.conductor().now(),
             start: Start::new(sim, regions, &reported.action),
             has_had_effect: false,
+            is_delivered: false,
+            execution: None,
         }
     }
 
@@ -200,6 +223,7 @@ impl Watched {
             *self = Self::new(sim, regions, reported);
         }
         self.action.clone_from(&reported.action);
+        self.follow_execution(sim, regions, reported.id);
 
         if let (Some(cause), Some(region)) =
             (self.state.error(), self.action.region().and_then(|id| regions.get(id)))
@@ -218,6 +242,42 @@ impl Watched {
         let running_ms = sim.conductor().now().since(self.started_at) / US_PER_MS;
         if max_running_ms.is_some_and(|max| running_ms > max) {
             return Err(self.error(format!("it had no result for {running_ms} ms")));
+        }
+        Ok(())
+    }
+
+    fn follow_execution(&mut self, sim: &Simulation<Server>, regions: &Regions, id: AdminId) {
+        let was_delivered = self.is_delivered;
+        self.is_delivered = sim.conductor().admin_requests().is_delivered(id);
+        if !self.is_delivered {
+            self.start = Start::new(sim, regions, &self.action);
+            self.has_had_effect = false;
+            return;
+        }
+        let Some(start) = &self.start else {
+            return;
+        };
+
+        let replicas = replicas(sim, start.region.id);
+        // A reload also lists the requests that it has kept from their owners as delivered.
+        let is_accepted =
+            !self.state.is_final() && self.state.error() != Some(AdminError::Reloaded);
+        if !was_delivered && is_accepted {
+            let owner = replicas.iter().find(|replica| Some(replica.store) == self.action.store());
+            self.execution = Execution::new(start, owner);
+        }
+        if let Some(execution) = &mut self.execution {
+            execution.observe(&replicas);
+        }
+    }
+
+    /// Checks that a request that has failed has not taken effect, before or since.
+    fn check_failure(&self, sim: &Simulation<Server>) -> Result<(), WrongResult> {
+        if let (AdminState::Failed(_), Some(start), Some(execution)) =
+            (self.state, &self.start, &self.execution)
+            && replicas(sim, start.region.id).iter().any(|replica| execution.is_shown_by(replica))
+        {
+            return Err(self.error("it has taken effect"));
         }
         Ok(())
     }
@@ -246,10 +306,12 @@ impl Start {
     fn new(sim: &Simulation<Server>, regions: &Regions, action: &Action) -> Option<Self> {
         let replicas = replicas(sim, action.region()?);
         let region = regions.get(action.region()?)?;
+        let leaders = replicas.iter().filter(|replica| replica.raft.role() == Role::Leader);
         Some(Self {
             goal: AdminGoal::of(action, region)?,
             region: region.clone(),
-            truncated: replicas.iter().map(|at| (at.store, at.truncated())).collect(),
+            term: leaders.map(|leader| leader.raft.term()).max().unwrap_or_default(),
+            logs: replicas.iter().map(|replica| (replica.store, replica.log_range())).collect(),
         })
     }
 
@@ -273,7 +335,8 @@ impl Start {
         let votes =
             |store: &StoreId| region.peer_on(*store).is_some_and(|at| members.is_voter(at.id));
         let has_changed = region.epoch.conf_ver > self.region.epoch.conf_ver && !members.is_joint();
-        let is_truncated = Some(&replica.truncated()) > self.truncated.get(&replica.store);
+        let is_truncated =
+            self.logs.get(&replica.store).is_none_or(|log| replica.truncated() > log.truncated);
         match &self.goal {
             AdminGoal::Member(store) => has_changed && has_peer(store),
             AdminGoal::Voter(store) => has_changed && votes(store),
@@ -282,9 +345,7 @@ impl Start {
             AdminGoal::Voters(voters) => {
                 has_changed && voters.len() == members.voters.len() && voters.iter().all(votes)
             }
-            AdminGoal::Leader(store) => {
-                replica.store == *store && replica.raft.role() == Role::Leader
-            }
+            AdminGoal::Leader(store) => replica.store == *store && replica.leads_after(self.term),
             AdminGoal::Split(key) => {
                 region.epoch.version > self.region.epoch.version
                     && key.as_ref().is_none_or(|key| region.end == *key)
@@ -301,6 +362,15 @@ impl Start {
 impl Replica<'_> {
     fn truncated(&self) -> LogIndex {
         self.raft.log().truncated().index
+    }
+
+    fn log_range(&self) -> LogRange {
+        LogRange { truncated: self.truncated(), last: self.raft.log().last_index() }
+    }
+
+    /// Whether the replica is the leader of a term after `term`.
+    fn leads_after(&self, term: Term) -> bool {
+        self.raft.role() == Role::Leader && self.raft.term() > term
     }
 }
 

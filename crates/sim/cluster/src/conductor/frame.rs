@@ -127,7 +127,8 @@ impl Conductor {
         Some(regions.find(|region| !region.peers.is_empty() && region.contains(key))?.id)
     }
 
-    pub(crate) const fn admin_requests(&self) -> &AdminTracker {
+    #[must_use]
+    pub const fn admin_requests(&self) -> &AdminTracker {
         &self.admin
     }
 

@@ -12,7 +12,7 @@ use simulator::RequestOracle;
 use types::{
     admin::{AdminError, AdminState},
     id::{RegionId, StoreId},
-    raft::{EntryKind, MessageKind, Preset},
+    raft::{EntryKind, MessageKind, Preset, Role},
     scheduler::OperatorRequest,
     settings::Settings,
     store::{AdminCommand, AdminRequest},
@@ -78,6 +78,15 @@ impl Run {
         all[all.len() - count..].to_vec()
     }
 
+    /// Cuts off S1, which stays a leader, and lets S2 win an election in R1.
+    fn depose_s1(&mut self) {
+        isolate(&mut self.sim, &[store(1)]);
+        self.act(to_store(2, AdminCommand::Campaign));
+        self.wait(1_000);
+        let frame = frame(&mut self.sim);
+        assert!(frame.stores[..2].iter().all(|store| store.role == Role::Leader));
+    }
+
     fn members(&mut self) -> Vec<u64> {
         let region = frame(&mut self.sim).regions.remove(0).region;
         let mut stores: Vec<_> = region.peers.iter().map(|peer| peer.store.get()).collect();
@@ -92,7 +101,11 @@ impl Run {
 }
 
 fn to_s1(command: AdminCommand) -> Action {
-    Action::Admin { store: store(1), request: AdminRequest { region: R1, command } }
+    to_store(1, command)
+}
+
+fn to_store(id: u64, command: AdminCommand) -> Action {
+    Action::Admin { store: store(id), request: AdminRequest { region: R1, command } }
 }
 
 fn to_scheduler(request: OperatorRequest) -> Action {

@@ -1,7 +1,5 @@
 //! Random series of three requests and up to two faults.
 
-use std::ops::Range;
-
 use cluster::rng::Rng;
 use frames::{
     Frame,
@@ -11,7 +9,7 @@ use simulator::RequestOracle;
 use types::{
     id::StoreId,
     link::LinkPlan,
-    raft::Preset,
+    raft::{Preset, Role},
     scheduler::{OperatorRequest, OperatorStep},
     settings::Settings,
     store::{AdminCommand, AdminRequest},
@@ -26,14 +24,18 @@ use super::{
 };
 use crate::support::{frame, store};
 
-/// Two regions on three or five voters, with fast or 100 ms links.
+/// Two regions on three or five voters, with fast or 100 ms links. In the second half, S1 is cut
+/// off and still acts as a leader.
 fn starts() -> Vec<Run> {
     let mut starts = Vec::new();
-    for replicas in [3, 5] {
+    for (replicas, has_old_leader) in [(3, false), (5, false), (3, true), (5, true)] {
         let settings = Settings { preset: Preset::Raft, replicas, ..Settings::default() };
         let mut run = Run::with_settings(settings, RequestOracle::default());
         run.act(split("x"));
         run.wait(2_000);
+        if has_old_leader {
+            run.depose_s1();
+        }
         starts.push(run.clone());
         for name in ["latency_ms_max", "latency_ms_min"] {
             run.act(Action::Set { name: name.to_owned(), value: 100 });
@@ -66,7 +68,10 @@ fn random_request(frame: &Frame, rng: &mut Rng) -> Action {
         11 => AdminCommand::SendSnapshot { to: peer.id },
         _ => AdminCommand::CompactLog { keep: 0 },
     };
-    let store = frame.regions[0].leader.unwrap_or(peer.store);
+    // Some requests go to an old leader, if there is one.
+    let chosen =
+        frame.stores.iter().find(|store| store.id.get() == other && store.role == Role::Leader);
+    let store = chosen.map(|store| store.id).or(frame.regions[0].leader).unwrap_or(peer.store);
     Action::Admin { store, request: AdminRequest { region: R1, command } }
 }
 
@@ -184,9 +189,11 @@ fn check_series(
     if has_lost_disk && !is_pending { Ok(()) } else { Err("a request is still open".into()) }
 }
 
-fn check_seeds(seeds: Range<u64>) {
+fn check_seeds(seeds: impl IntoIterator<Item = u64>) {
+    let starts = starts();
     let mut failures = Vec::new();
-    for (seed, start) in seeds.zip(starts().iter().cycle()) {
+    for seed in seeds {
+        let start = &starts[(seed % starts.len() as u64) as usize];
         let (mut run, mut trace) = (start.clone(), Vec::new());
         if let Err(problem) = check_series(&mut run, seed, &mut trace) {
             let results: Vec<_> =
@@ -202,7 +209,12 @@ fn results_explain_the_regions() {
     check_seeds(0..200);
 }
 
-/// `FIRST_SEED`, a multiple of 4, selects other runs.
+#[test]
+fn seeds_that_once_failed_pass() {
+    check_seeds([1_206_216]);
+}
+
+/// `FIRST_SEED` selects other runs.
 #[test]
 #[ignore = "slow: runs 3,000 clusters"]
 fn results_explain_the_regions_in_many_runs() {
