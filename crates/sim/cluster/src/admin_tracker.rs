@@ -95,8 +95,9 @@ pub(crate) struct RequestStart {
     pub(crate) at: VirtualTime,
     /// The newest version that any store had reported, if the request is about a known region.
     pub(crate) region: Option<Region>,
-    /// The term and the log of the region's leader.
+    /// The term of the leader that executes the request. For a transfer, that of the newest leader.
     pub(crate) term: Term,
+    /// The ends of the executing leader's log.
     pub(crate) truncated: LogIndex,
     pub(crate) last: LogIndex,
 }

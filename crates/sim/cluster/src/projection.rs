@@ -98,6 +98,8 @@ struct RegionView {
     is_replaced: bool,
     /// The epoch and the term of the newest heartbeat that the running scheduler has received.
     reported: Option<(RegionEpoch, Term)>,
+    /// The last term in which each store's peer won an election, even if it no longer leads.
+    elected: SortedMap<StoreId, Term>,
 }
 
 impl RegionView {
@@ -111,6 +113,7 @@ impl RegionView {
             loaded_by: None,
             is_replaced: false,
             reported: None,
+            elected: SortedMap::new(),
         }
     }
 }
@@ -162,6 +165,7 @@ impl RegionView {
         self.learners.clone_from(&members.learners);
     }
 
+    /// The peer with the highest term that acts as a leader. It may have been deposed.
     fn leader(&self) -> Option<&StoreFrame> {
         self.peers
             .values()
@@ -325,6 +329,7 @@ impl Projection {
         }
         if let Some(view) = self.regions.get_mut(&fact.region) {
             view.update_members(store, &fact.body, is_newest);
+            view.record_election(store, &fact.body);
             if let FactBody::PeerRemoved { .. } = fact.body {
                 view.peers.remove(&store);
             } else {
@@ -555,6 +560,7 @@ impl Projection {
     pub(crate) fn remove_store(&mut self, store: StoreId) {
         for view in self.regions.values_mut() {
             view.peers.remove(&store);
+            view.forget_lost_terms();
         }
         self.logs.retain(|(_, owner), _| *owner != store);
         self.forget_data(store);

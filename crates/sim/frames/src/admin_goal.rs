@@ -93,8 +93,8 @@ impl AdminGoal {
         }
     }
 
-    /// Whether the region has changed from `before` to `now` as intended. Merges, compactions and
-    /// snapshots leave no lasting trace in a region, so only the stores' facts show them.
+    /// Whether the region has changed from `before` to `now` as intended. Transfers, merges,
+    /// compactions and snapshots leave no lasting trace in a region, so only facts show them.
     #[must_use]
     pub fn is_shown_by(&self, before: &Region, now: &RegionFrame) -> bool {
         let region = &now.region;
@@ -112,12 +112,11 @@ impl AdminGoal {
                 let count = region.peers.iter().filter(|peer| is_voter(&peer.store)).count();
                 has_new_members && count == voters.len() && voters.iter().all(is_voter)
             }
-            Self::Leader(store) => now.leader == Some(*store),
             Self::Split(key) => {
                 let has_shrunk = !region.end.is_empty() && before.contains(&region.end);
                 has_shrunk && key.as_ref().is_none_or(|key| region.end == *key)
             }
-            Self::MergedInto(_) | Self::Compacted | Self::Snapshot(_) => false,
+            Self::Leader(_) | Self::MergedInto(_) | Self::Compacted | Self::Snapshot(_) => false,
         }
     }
 }

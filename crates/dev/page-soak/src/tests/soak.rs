@@ -222,8 +222,9 @@ fn page_displays_the_true_state_of_the_stores() {
 #[test]
 fn seeds_that_had_a_false_result_pass() {
     // A removal that the scheduler planned for outdated members, a request that a reload had
-    // unlisted, and a split that got the result of the split that replaced it.
-    for seed in [2_000_043, 2_000_120, 3_000_037] {
+    // unlisted, a split that got the result of the split that replaced it, and two requests that a
+    // deposed leader settled.
+    for seed in [2_000_043, 2_000_120, 3_000_037, 1_205_069, 1_205_161] {
         check_display_with_seeds(seed..seed + 1);
     }
 }

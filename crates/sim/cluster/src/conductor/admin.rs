@@ -107,7 +107,6 @@ impl Conductor {
     /// Decides what happens to a request that is due at its owner.
     pub(super) fn admit_request(&mut self, id: AdminId) -> Turn {
         let turn = self.turn_of(self.admin.get(id));
-        let start = self.request_start(&self.admin.get(id).action);
         let request = self.admin.get_mut(id);
         match turn {
             Turn::Wait | Turn::Replace(_) => request.advance(Phase::Waiting, self.now),
@@ -117,7 +116,8 @@ impl Conductor {
                     *store = owner;
                 }
                 request.advance(Phase::Delivered, self.now);
-                request.start = Some(start);
+                let start = self.request_start(&self.admin.get(id).action);
+                self.admin.get_mut(id).start = Some(start);
             }
         }
         turn
@@ -182,12 +182,17 @@ impl Conductor {
         }
 
         let region = earlier.action.region()?;
-        if !earlier.is_for_scheduler() {
-            let changes_region =
-                !matches!(earlier.goal()?, AdminGoal::Snapshot(_) | AdminGoal::Compacted);
-            changes_region.then_some(Turn::Wait)
-        } else if self.projection.has_operator(region) && self.is_responsive(StoreId::SCHEDULER) {
+        let has_operator = earlier.is_for_scheduler() && self.projection.has_operator(region);
+        let changes_region = !matches!(
+            earlier.goal()?,
+            AdminGoal::Leader(_) | AdminGoal::Snapshot(_) | AdminGoal::Compacted
+        );
+        if has_operator && self.is_responsive(StoreId::SCHEDULER) {
             Some(Turn::Replace(region))
+        } else if !has_operator && !changes_region {
+            None
+        } else if !earlier.is_for_scheduler() {
+            Some(Turn::Wait)
         } else {
             // A scheduler that restarts drops an operator whose region has changed.
             self.is_alive(StoreId::SCHEDULER).then_some(Turn::Wait)
@@ -196,12 +201,22 @@ impl Conductor {
 
     fn request_start(&self, action: &Action) -> RequestStart {
         let region = action.region().and_then(|region| self.projection.newest_region(region));
-        let leader = region.and_then(|region| self.projection.leader_of(region.id));
+        // The owner may be a deposed leader, which works on the request in its own term and log.
+        let leader = region.and_then(|region| match action.store() {
+            Some(owner) => self.projection.replica_on(region.id, owner),
+            None => self.projection.leader_of(region.id),
+        });
+        let term = match region {
+            Some(region) if matches!(AdminGoal::of(action, region), Some(AdminGoal::Leader(_))) => {
+                self.projection.newest_leader_term(region.id)
+            }
+            _ => leader.map(|leader| leader.term).unwrap_or_default(),
+        };
         RequestStart {
             delivery: self.event,
             at: self.now,
             region: region.cloned(),
-            term: leader.map(|leader| leader.term).unwrap_or_default(),
+            term,
             truncated: leader.map(|leader| leader.truncated.index).unwrap_or_default(),
             last: leader.map(|leader| leader.last.index).unwrap_or_default(),
         }

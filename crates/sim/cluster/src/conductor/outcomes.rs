@@ -1,17 +1,18 @@
 //! Names what keeps an administrative request from finishing, and settles one on which nobody works
 //! anymore.
 //!
-//! No timer decides a result. The scheduler reports the regions for which it has an operator, and a
-//! leader reports when it is idle. Once neither is at work and no step is in flight, the region
-//! shows for good whether the request took effect.
+//! No timer decides a result. The scheduler reports the regions for which it has an operator, and
+//! the winner of the newest election reports when it is idle. Once neither is at work and no step
+//! is in flight, the region shows for good whether the request took effect.
 
 use frames::{AdminGoal, RegionFrame};
 use types::{
     admin::AdminError,
     id::{RegionId, StoreId},
-    raft::{MessageKind, RaftFact},
+    io::Input,
+    raft::{MessageKind, RaftFact, Role},
     scheduler::{FromScheduler, ToScheduler},
-    store::Region,
+    store::{PeerMessage, Region, StoreMessage},
     view::{Fact, FactBody},
 };
 
@@ -40,7 +41,11 @@ impl Conductor {
             |request: &TrackedRequest| match (request.phase(), Attempt::new(self, request)) {
                 (Phase::Sent | Phase::Waiting | Phase::Delivered, _) => None,
                 (_, Some(attempt)) => Some((request.id, attempt.next_phase())),
-                (phase, None) => Some((request.id, Phase::Failed(phase.state().error()?))),
+                // The region, or the peer that the request names, no longer exists.
+                (phase, None) => {
+                    let cause = phase.state().error().unwrap_or(AdminError::RegionChanged);
+                    Some((request.id, Phase::Failed(cause)))
+                }
             };
         let phases: Vec<_> = self.admin.open().filter_map(next_phase).collect();
         for (id, phase) in phases {
@@ -52,9 +57,12 @@ impl Conductor {
     pub(super) fn review_fact(&mut self, store: StoreId, fact: &Fact) {
         let is_result = |request: &&TrackedRequest| match &fact.body {
             _ if request.action.region() != Some(fact.region) => false,
+            // A compaction that reaches into a later term is that of another leader.
             FactBody::Raft(RaftFact::Compacted { to }) => {
+                let is_own =
+                    |start: &RequestStart| to.index > start.truncated && to.term <= start.term;
                 request.goal() == Some(AdminGoal::Compacted)
-                    && request.start.as_ref().is_some_and(|start| to.index > start.truncated)
+                    && request.start.as_ref().is_some_and(is_own)
             }
             FactBody::Raft(RaftFact::SnapshotRestored { .. }) => {
                 request.goal() == Some(AdminGoal::Snapshot(store))
@@ -78,10 +86,15 @@ impl Conductor {
         }
     }
 
-    /// The state of a region, with its quorum but without its replicas.
+    /// The state of a region, with its quorum but without its replicas or a deposed leader.
     pub(super) fn region_state(&self, region: RegionId) -> Option<RegionFrame> {
-        let without_quorum = self.stores_without_quorum(region);
-        Some(RegionFrame { without_quorum, ..self.projection.region_frame(region)? })
+        let leader = self.projection.leader_of(region);
+        Some(RegionFrame {
+            leader: leader.map(|leader| leader.id),
+            term: leader.map(|leader| leader.term).unwrap_or_default(),
+            without_quorum: self.stores_without_quorum(region),
+            ..self.projection.region_frame(region)?
+        })
     }
 }
 
@@ -99,7 +112,7 @@ impl<'a> Attempt<'a> {
             return if is_goal { Phase::Done } else { Phase::Failed(AdminError::RegionChanged) };
         }
         if !self.is_with_scheduler() {
-            if self.goal.is_shown_by(self.before, &self.now) {
+            if self.has_taken_effect() {
                 return Phase::Done;
             }
             if self.is_at_rest() {
@@ -107,6 +120,15 @@ impl<'a> Attempt<'a> {
             }
         }
         self.obstacle().map_or(Phase::Running, Phase::Blocked)
+    }
+
+    fn has_taken_effect(&self) -> bool {
+        match self.goal {
+            AdminGoal::Leader(store) => {
+                self.conductor.projection.was_elected_after(self.before.id, store, self.start.term)
+            }
+            _ => self.goal.is_shown_by(self.before, &self.now),
+        }
     }
 
     /// Whether the scheduler may yet continue the request, or undo it.
@@ -144,6 +166,7 @@ impl<'a> Attempt<'a> {
                         && follower.commit <= self.start.last
                 })
             }
+            AdminGoal::Leader(store) => self.may_take_over(store),
             // The scheduler may hold new IDs back until they are on its disk.
             _ => {
                 self.needs_ids()
@@ -156,6 +179,31 @@ impl<'a> Attempt<'a> {
             && !conductor.is_round_open()
             && self.has_handled_inputs(leader)
             && !conductor.queue.events().any(|event| carries_step(event, region))
+    }
+
+    /// Whether the target of a transfer can still win, although the leader has stopped waiting.
+    fn may_take_over(&self, store: StoreId) -> bool {
+        let Conductor { projection, network, slots, .. } = self.conductor;
+        let (Some(target), Some(slot)) =
+            (projection.replica_on(self.before.id, store), slots.get(&store))
+        else {
+            return false;
+        };
+        let is_campaigning = self.conductor.is_up(store)
+            && target.role == Role::Candidate
+            && target.term == self.now.term.next();
+
+        let is_timeout_now = |message: &StoreMessage| {
+            message.region == self.before.id
+                && message.to.store == store
+                && message.body.kind() == MessageKind::TimeoutNow
+                && matches!(&message.body, PeerMessage::Raft(raft) if raft.term == self.now.term)
+        };
+        let is_held = network.held_messages().any(|flight| is_timeout_now(&flight.message));
+        let is_unread = slot.pause.iter().flat_map(|pause| &pause.waiting).any(|delivered| {
+            matches!(&delivered.input, Input::Message(message) if is_timeout_now(message))
+        });
+        is_campaigning || is_held || is_unread || slot.late.is_some()
     }
 
     fn has_handled_inputs(&self, process: StoreId) -> bool {
@@ -182,8 +230,13 @@ impl<'a> Attempt<'a> {
             (&AdminGoal::Snapshot(store), _) if self.now.leader == Some(store) => {
                 AdminError::IsLeader(store)
             }
+            (&AdminGoal::Leader(store), _) if self.now.leader == Some(store) => {
+                AdminError::NoChange
+            }
             (_, Some(cause)) => cause,
-            (&AdminGoal::Leader(store), _) => AdminError::TransferFailed(store),
+            (&AdminGoal::Leader(store), _) => {
+                self.obstacle().unwrap_or(AdminError::TransferFailed(store))
+            }
             _ if self.now.region.epoch != self.before.epoch => AdminError::RegionChanged,
             _ if self.now.term != self.start.term => AdminError::NotLeader(self.request.owner()),
             (&AdminGoal::Snapshot(store), _) => AdminError::SnapshotLost(store),

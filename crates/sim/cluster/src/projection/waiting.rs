@@ -54,11 +54,6 @@ impl Projection {
         Some(&self.peer_on(region, store)?.frame)
     }
 
-    /// The leader with the highest term.
-    pub(crate) fn leader_of(&self, region: RegionId) -> Option<&StoreFrame> {
-        self.regions.get(&region)?.leader()
-    }
-
     pub(crate) fn is_leader(&self, region: RegionId, store: StoreId) -> bool {
         self.peer_on(region, store).is_some_and(|peer| peer.frame.role == Role::Leader)
     }

@@ -1,6 +1,7 @@
 //! A request ends exactly once, promptly and truthfully, whatever interrupts it.
 
 mod cases;
+mod deposed;
 mod series;
 
 use cluster::sim::{Simulation, SimulationConfig};

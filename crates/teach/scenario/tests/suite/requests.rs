@@ -44,6 +44,15 @@ fn splits_without_a_majority_both_happen() {
 }
 
 #[test]
+fn voters_change_while_an_old_leader_is_cut_off() {
+    play(
+        5,
+        "partition S1 | S2 S3 S4 S5, campaign S2, leads(S2), run 1 s, \
+         change R1 to S1 S3 S4 S5, run 3 s, members(R1) = S1 S3 S4 S5",
+    );
+}
+
+#[test]
 fn new_leader_is_removed() {
     play(
         5,

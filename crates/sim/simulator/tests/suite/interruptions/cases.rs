@@ -4,9 +4,10 @@ use frames::action::Action;
 use types::{
     admin::{
         AdminError,
-        AdminState::{Done, Failed},
+        AdminState::{Done, Failed, Interrupted},
     },
-    id::PeerId,
+    id::{PeerId, StoreId},
+    raft::Role,
     scheduler::OperatorRequest,
     store::{AdminCommand, Command},
 };
@@ -34,17 +35,17 @@ fn compact() -> Action {
     to_s1(AdminCommand::CompactLog { keep: 0 })
 }
 
-const fn crash(id: u64) -> Action {
+pub(super) const fn crash(id: u64) -> Action {
     Action::Crash { store: store(id) }
 }
 
-const fn restart(id: u64) -> Action {
+pub(super) const fn restart(id: u64) -> Action {
     Action::Start { store: store(id) }
 }
 
 impl Run {
     /// Performs each action, and then waits for its milliseconds.
-    fn play(&mut self, script: impl IntoIterator<Item = (Action, u64)>) {
+    pub(super) fn play(&mut self, script: impl IntoIterator<Item = (Action, u64)>) {
         for (action, ms) in script {
             self.act(action);
             self.wait(ms);
@@ -118,6 +119,43 @@ fn dead_store_that_blocks_a_request_can_be_removed() {
         assert_eq!(run.results(1), [Done]);
         assert_eq!(run.members(), [1, 2, 3]);
     }
+}
+
+#[test]
+fn interrupted_compaction_that_succeeds_is_done() {
+    let mut run = Run::new(3);
+    run.play([(crash(2), 0), (crash(3), 0), (compact(), 100)]);
+    assert_eq!(run.results(1), [Interrupted(AdminError::NoQuorum)]);
+    run.play([(restart(2), 3_000)]);
+    assert_eq!(run.results(1), [Done]);
+}
+
+/// The leader gives up after an election timeout, but its `TimeoutNow` still waits for S2.
+#[test]
+fn transfer_to_a_paused_store_can_still_succeed() {
+    let mut start = Run::new(3);
+    let transfer = to_s1(AdminCommand::TransferLeader { to: PeerId::new(2) });
+    start.play([(Action::Pause { store: store(2) }, 0), (transfer, 1_000)]);
+    assert_eq!(start.results(1), [Interrupted(AdminError::Paused(store(2)))]);
+
+    let mut run = start.clone();
+    run.play([(Action::Resume { store: store(2) }, 1_000)]);
+    assert_eq!(run.results(1), [Done]);
+
+    start.play([(split("m"), 1_000)]);
+    assert_eq!(start.results(1), [Done], "the transfer holds up no later request");
+}
+
+#[test]
+fn transfer_is_done_even_if_the_scheduler_misses_the_new_leader() {
+    let mut run = Run::new(3);
+    run.act(transfer(2));
+    while frame(&mut run.sim).stores[1].role != Role::Candidate {
+        run.wait(1);
+    }
+    let ways = (1..=3).map(|id| (store(id), StoreId::SCHEDULER)).collect();
+    run.play([(Action::Block { ways }, 500), (crash(2), 12_000)]);
+    assert_eq!(run.results(1), [Done]);
 }
 
 fn split_in_half() -> Action {
