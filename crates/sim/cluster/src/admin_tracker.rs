@@ -92,6 +92,7 @@ pub(crate) struct TrackedRequest {
 pub(crate) struct RequestStart {
     /// The event that the owner's responses refer to.
     pub(crate) delivery: EventId,
+    /// When the request was delivered, moved forward by each period in which it was blocked.
     pub(crate) at: VirtualTime,
     /// The newest version that any store had reported, if the request is about a known region.
     pub(crate) region: Option<Region>,
@@ -207,6 +208,10 @@ impl TrackedRequest {
             return;
         }
         if next.state() != self.phase.state() {
+            let blocked_us = self.blocked_us(now);
+            if let Some(start) = &mut self.start {
+                start.at = start.at.plus(blocked_us);
+            }
             self.updated_at = now;
         }
         if next == Phase::Waiting {
@@ -236,10 +241,18 @@ impl TrackedRequest {
         AdminGoal::of(&self.action, self.start.as_ref()?.region.as_ref()?)
     }
 
-    /// Whether the request has waited, or has run, for [`ADMIN_TIMEOUT_MS`].
+    /// Whether the request has waited, or has run unblocked, for [`ADMIN_TIMEOUT_MS`].
     pub(crate) fn is_overdue(&self, now: VirtualTime) -> bool {
         let since = self.start.as_ref().map_or(self.updated_at, |start| start.at);
-        now.since(since) >= ADMIN_TIMEOUT_MS * US_PER_MS
+        now.since(since) >= ADMIN_TIMEOUT_MS * US_PER_MS + self.blocked_us(now)
+    }
+
+    /// How long the current obstacle has been in the way.
+    fn blocked_us(&self, now: VirtualTime) -> u64 {
+        match self.phase {
+            Phase::Blocked(_) => now.since(self.updated_at),
+            _ => 0,
+        }
     }
 
     /// The regions that the request needs for itself. Elections and cancellations take no turn,
@@ -298,6 +311,29 @@ mod tests {
             tracker.ahead_of(tracker.get(id)).count()
         });
         assert_eq!(ahead, [0, 0, 0, 2, 1]);
+    }
+
+    #[test]
+    fn only_time_without_an_obstacle_counts_toward_the_timeout() {
+        let at = |seconds: u64| NOW.plus(seconds * 1_000 * US_PER_MS);
+        let mut tracker = AdminTracker::default();
+        let id = tracker.submit(compact(), Phase::Running, NOW);
+        let request = tracker.get_mut(id);
+        request.start = Some(RequestStart {
+            delivery: EventId::default(),
+            at: NOW,
+            region: None,
+            term: Term::ZERO,
+            truncated: LogIndex::ZERO,
+            last: LogIndex::ZERO,
+        });
+        request.advance(Phase::Blocked(AdminError::NoQuorum), at(15));
+        request.advance(Phase::Blocked(AdminError::SchedulerUnavailable), at(50));
+        assert!(!request.is_overdue(at(100)));
+        request.advance(Phase::Running, at(100));
+        assert!(!request.is_overdue(at(104)) && request.is_overdue(at(105)));
+        request.advance(Phase::Blocked(AdminError::TimedOut), at(105));
+        assert!(request.is_overdue(at(200)));
     }
 
     #[test]

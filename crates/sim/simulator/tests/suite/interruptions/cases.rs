@@ -158,6 +158,18 @@ fn transfer_is_done_even_if_the_scheduler_misses_the_new_leader() {
     assert_eq!(run.results(1), [Done]);
 }
 
+#[test]
+fn long_outage_does_not_time_a_request_out() {
+    let mut run = Run::new(5);
+    run.play([(crash(3), 0), (crash(4), 0), (crash(5), 0), (remove(5), 21_000)]);
+    run.play([(restart(3), 0), (restart(4), 0), (restart(5), 0)]);
+    while !run.results(1)[0].is_final() {
+        assert_ne!(run.results(1), [Interrupted(AdminError::TimedOut)]);
+        run.wait(1);
+    }
+    assert_eq!(run.results(1), [Done]);
+}
+
 fn split_in_half() -> Action {
     to_scheduler(OperatorRequest::Split { region: R1, key: None })
 }
