@@ -13,7 +13,7 @@ use types::{
 };
 
 use super::{R1, Run, remove, to_s1, to_scheduler};
-use crate::support::{frame, store};
+use crate::support::{frame, store, submit};
 
 pub(super) fn split(key: &'static str) -> Action {
     to_scheduler(OperatorRequest::Split { region: R1, key: Some(key.into()) })
@@ -184,8 +184,8 @@ fn split_of_a_single_key_fails_at_once() {
 #[test]
 fn split_counts_a_key_that_is_being_written() {
     let mut run = Run::new(5);
-    let put = Action::Submit { command: Command::put("b", "2"), via: Some(store(1)) };
-    run.play([(put, 0), (split_in_half(), 2_000)]);
+    submit(&mut run.sim, Command::put("b", "2"), Some(store(1)));
+    run.play([(split_in_half(), 2_000)]);
     assert_eq!(run.results(1), [Done]);
 }
 
