@@ -54,6 +54,9 @@ pub struct RequestOracle {
     expected: Option<Layout>,
     /// Whether the scheduler or a store has been free to change regions without a request.
     is_self_driven: bool,
+    /// The processes that were down before the latest round. One that boots in a round can still
+    /// have refused a request earlier in that round.
+    down: Vec<StoreId>,
 }
 
 #[derive(Debug, Clone)]
@@ -139,7 +142,7 @@ impl RequestOracle {
                 .or_else(|| Some(before_reload.remove(same?)))
                 .unwrap_or_else(|| Watched::new(sim, &self.regions, &operation));
             let was_open = !request.state.is_final();
-            request.update(sim, &self.regions, &operation, self.max_running_ms)?;
+            request.update(sim, &self.regions, &operation, &self.down, self.max_running_ms)?;
             request.check_failure(sim)?;
             if was_open && request.state.is_final() {
                 self.expected = self.expected.take().and_then(|layout| request.apply(layout));
@@ -147,6 +150,9 @@ impl RequestOracle {
             listed.insert(operation.id, request);
         }
         self.requests = listed;
+        let running = conductor.running_stores();
+        let is_down = |process: &StoreId| running.iter().all(|(store, _)| store != process);
+        self.down = conductor.stores().filter(is_down).collect();
         self.check_owners(sim)
     }
 
@@ -209,6 +215,7 @@ impl Watched {
         sim: &Simulation<Server>,
         regions: &Regions,
         reported: &AdminOperation,
+        down_before: &[StoreId],
         max_running_ms: Option<u64>,
     ) -> Result<(), WrongResult> {
         let before = std::mem::replace(&mut self.state, reported.state);
@@ -228,6 +235,7 @@ impl Watched {
         if let (Some(cause), Some(region)) =
             (self.state.error(), self.action.region().and_then(|id| regions.get(id)))
             && before.error() != Some(cause)
+            && !down_before.iter().any(|process| cause == AdminError::down(*process))
             && !causes::is_true(cause, reported, region, sim)
         {
             return Err(self.error("that is not the case"));

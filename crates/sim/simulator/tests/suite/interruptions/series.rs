@@ -211,6 +211,7 @@ fn results_explain_the_regions() {
 
 #[test]
 fn seeds_that_once_failed_pass() {
+    // The scheduler refused a request, and finished booting later in the same round.
     check_seeds([1_206_216]);
 }
 
