@@ -97,5 +97,5 @@ fn label_says_what_it_counts_if_a_store_is_down() {
         english().translate(&group.label())
     };
     assert_eq!(label(4), "4 of 5: quorum");
-    assert_eq!(label(3), "3 of 5 can vote: quorum");
+    assert_eq!(label(3), "3 of 5 usable: quorum");
 }

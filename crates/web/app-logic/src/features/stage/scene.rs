@@ -67,8 +67,8 @@ impl Group {
         message!(label, verdict = self.verdict())
     }
 
-    /// Whether the count is simply the size of the group: all its stores can vote, in a single
-    /// configuration.
+    /// Whether the count is simply the size of the group: all its stores are usable voters, in a
+    /// single configuration.
     pub(super) fn counts_every_store(&self) -> bool {
         self.quorum.outgoing.is_none() && self.quorum.voters.usable == self.stores.len()
     }

@@ -133,8 +133,8 @@ scheduler-step-merge = merge { $region }
 side-quorum = quorum
 side-no-quorum = no quorum
 side-count = { $votes } of { $voters }: { $verdict }
-side-count-usable = { $votes } of { $voters } can vote: { $verdict }
-side-no-voter = none can vote: { $verdict }
+side-count-usable = { $votes } of { $voters } usable: { $verdict }
+side-no-voter = no usable voter: { $verdict }
 side-joint = old { $old }, new { $new }: { $verdict }
 
 describe-title = Describe this moment

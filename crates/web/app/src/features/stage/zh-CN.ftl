@@ -133,8 +133,8 @@ scheduler-step-merge = 合并 { $region }
 side-quorum = 多数派
 side-no-quorum = 无多数派
 side-count = { $votes }/{ $voters }：{ $verdict }
-side-count-usable = 可投票节点 { $votes }/{ $voters }：{ $verdict }
-side-no-voter = 此侧无节点可投票：{ $verdict }
+side-count-usable = 可用投票者 { $votes }/{ $voters }：{ $verdict }
+side-no-voter = 此侧无可用投票者：{ $verdict }
 side-joint = 旧 { $old }，新 { $new }：{ $verdict }
 
 describe-title = 用文字描述此刻
