@@ -57,15 +57,16 @@ impl Conductor {
     pub(super) fn review_fact(&mut self, store: StoreId, fact: &Fact) {
         let is_result = |request: &&TrackedRequest| match &fact.body {
             _ if request.action.region() != Some(fact.region) => false,
-            // A compaction that reaches into a later term is that of another leader.
+            // A compaction or a snapshot that reaches into a later term is that of another leader.
             FactBody::Raft(RaftFact::Compacted { to }) => {
                 let is_own =
                     |start: &RequestStart| to.index > start.truncated && to.term <= start.term;
                 request.goal() == Some(AdminGoal::Compacted)
                     && request.start.as_ref().is_some_and(is_own)
             }
-            FactBody::Raft(RaftFact::SnapshotRestored { .. }) => {
+            FactBody::Raft(RaftFact::SnapshotRestored { last, .. }) => {
                 request.goal() == Some(AdminGoal::Snapshot(store))
+                    && request.start.as_ref().is_some_and(|start| last.term <= start.term)
             }
             _ => false,
         };
@@ -193,16 +194,18 @@ impl<'a> Attempt<'a> {
             && target.role == Role::Candidate
             && target.term == self.now.term.next();
 
-        let is_timeout_now = |message: &StoreMessage| {
+        // A follower forwards the request to the leader, which then tells the target to campaign.
+        let is_step = |message: &StoreMessage| {
+            let kind = message.body.kind();
+            let is_for_target = kind == MessageKind::TimeoutNow && message.to.store == store;
             message.region == self.before.id
-                && message.to.store == store
-                && message.body.kind() == MessageKind::TimeoutNow
+                && (is_for_target || kind == MessageKind::TransferLeader)
                 && matches!(&message.body, PeerMessage::Raft(raft) if raft.term == self.now.term)
         };
-        let is_held = network.held_messages().any(|flight| is_timeout_now(&flight.message));
-        let is_unread = slot.pause.iter().flat_map(|pause| &pause.waiting).any(|delivered| {
-            matches!(&delivered.input, Input::Message(message) if is_timeout_now(message))
-        });
+        let is_held = network.held_messages().any(|flight| is_step(&flight.message));
+        let is_unread = slot.pause.iter().flat_map(|pause| &pause.waiting).any(
+            |delivered| matches!(&delivered.input, Input::Message(message) if is_step(message)),
+        );
         is_campaigning || is_held || is_unread || slot.late.is_some()
     }
 

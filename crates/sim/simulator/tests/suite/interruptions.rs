@@ -12,7 +12,8 @@ use frames::{
 use simulator::RequestOracle;
 use types::{
     admin::{AdminError, AdminState},
-    id::{RegionId, StoreId},
+    id::{PeerId, RegionId, StoreId},
+    link::LinkPlan,
     raft::{EntryKind, MessageKind, Preset, Role},
     scheduler::OperatorRequest,
     settings::Settings,
@@ -235,6 +236,17 @@ fn result_after_a_reload_refers_to_the_start_of_the_request() {
             run.wait(4_000);
         }
     }
+}
+
+#[test]
+fn forwarded_transfer_stays_open_while_a_link_holds_it() {
+    let mut run = Run::new(5);
+    let plan =
+        LinkPlan { clogged: true, ..LinkPlan::from_settings(run.sim.conductor().settings()) };
+    let link = |plan| Action::Link { from: store(2), to: store(1), plan };
+    let transfer = to_store(2, AdminCommand::TransferLeader { to: PeerId::new(2) });
+    run.play([(link(Some(plan)), 0), (transfer, 200), (link(None), 1_000)]);
+    assert_eq!(run.results(1), [AdminState::Done]);
 }
 
 #[test]

@@ -113,6 +113,14 @@ fn old_leader_gets_no_credit_for_another_compaction() {
 }
 
 #[test]
+fn old_leader_gets_no_credit_for_another_snapshot() {
+    let mut run = start();
+    let snapshot = || AdminCommand::SendSnapshot { to: PeerId::new(3) };
+    run.play([(to_store(2, snapshot()), 5), (to_s1(snapshot()), 1_000)]);
+    assert!(matches!(run.results(2)[..], [Done, Failed(_)]), "{:?}", run.results(2));
+}
+
+#[test]
 fn transfer_from_the_old_leader_to_a_removed_peer_ends() {
     let mut run = start();
     run.play([(remove(5), 1_000), (to_s1(transfer_to(5)), 100)]);
