@@ -70,8 +70,10 @@ impl Settings {
         // The probability that no other store becomes a candidate before the vote request arrives.
         let uncontested = probability_pow(PPM_SCALE - request_ms * PPM_SCALE / timeout_ms, others);
         let round_trip_ok = probability_pow(PPM_SCALE - self.loss_permille * 1_000, 2);
+        // The candidate has its own vote.
+        let needed = crate::quorum::majority(others as usize + 1) as u64 - 1;
         let quorum_responds = probability_pow(
-            binomial_tail_probability(others.div_ceil(2), others, round_trip_ok),
+            binomial_tail_probability(needed, others, round_trip_ok),
             rounds.into(),
         );
         let attempts = ELECTION_DEADLINE_MS.saturating_sub(timeout_ms / 2) * 2 / (3 * timeout_ms);
