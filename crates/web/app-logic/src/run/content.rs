@@ -88,8 +88,13 @@ impl Setup {
             }
             _ => return false,
         };
-        // Other sites add parameters such as `test` to links, which must not replace the scenario.
-        if name == "scenario" || !matches!(self.run, Some(NamedRun::Run(_) | NamedRun::File(_))) {
+        let replaces_earlier = match name {
+            "scenario" => true,
+            // Other sites add `test` to links.
+            "test" => self.run.is_none(),
+            _ => !matches!(self.run, Some(NamedRun::Run(_) | NamedRun::File(_))),
+        };
+        if replaces_earlier {
             self.run = run;
         }
         true
@@ -114,6 +119,10 @@ impl Setup {
             _ if !self.embed && self.address.named.is_copy() => Content::Copy,
             _ => Content::Cluster,
         };
+        // Prepared content gets no real disks, so its links must not ask for them either.
+        if matches!(self.content, Content::Scenario(_) | Content::File(_)) {
+            self.address.simulated = self.address.simulated.map(|_| true);
+        }
     }
 }
 

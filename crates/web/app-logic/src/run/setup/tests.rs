@@ -263,3 +263,16 @@ fn embed_does_not_open_user_cluster_with_similar_name() {
         assert_ne!(setup.address.cluster.as_str(), name);
     }
 }
+
+#[test]
+fn appended_test_parameter_replaces_no_run() {
+    for query in ["scenario=election", "recording=run.recording", "bug=logs_not_compared"] {
+        assert_eq!(parse_query(&format!("{query}&test=1")).run, parse_query(query).run, "{query}");
+    }
+}
+
+#[test]
+fn links_from_prepared_embed_ask_for_no_real_disks() {
+    let setup = parse_query("embed=1&disks=real&scenario=missing.toml");
+    assert_eq!(setup.address.simulated, Some(true));
+}
