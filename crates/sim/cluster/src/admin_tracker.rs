@@ -19,6 +19,8 @@ use types::{
     time::{US_PER_MS, VirtualTime},
 };
 
+use crate::projection::Projection;
+
 /// The number of finished requests retained for display.
 const MAX_FINISHED_REQUESTS: usize = 16;
 
@@ -152,6 +154,15 @@ impl AdminTracker {
         self.status(id).is_some_and(|status| status.delivery.is_some())
     }
 
+    /// The requests that have reached their owners at `now`.
+    pub(crate) fn delivered_at(
+        &mut self,
+        now: VirtualTime,
+    ) -> impl Iterator<Item = &mut TrackedRequest> {
+        let is_new = move |start: &RequestStart| start.at == now;
+        self.requests.iter_mut().filter(move |request| request.start.as_ref().is_some_and(is_new))
+    }
+
     pub(crate) fn get(&self, id: AdminId) -> &TrackedRequest {
         self.requests.iter().find(|request| request.id == id).expect("an open request is tracked")
     }
@@ -239,6 +250,25 @@ impl TrackedRequest {
     /// Returns `None` before the delivery, and if the owner's response is the whole result.
     pub(crate) fn goal(&self) -> Option<AdminGoal> {
         AdminGoal::of(&self.action, self.start.as_ref()?.region.as_ref()?)
+    }
+
+    /// Whether an operator in the request's region can be its own. A transfer can outlive its
+    /// operator, and later requests do not wait for it.
+    pub(crate) fn may_have_operator(&self) -> bool {
+        let is_transfer = matches!(self.goal(), Some(AdminGoal::Leader(_)));
+        self.is_for_scheduler() && !(is_transfer && matches!(self.phase, Phase::Abandoned(_)))
+    }
+
+    /// A snapshot ends at an entry that the leader appends for it. Entries that the leader appended
+    /// just before it, in the same round, are part of the log at the request's start.
+    pub(crate) fn include_concurrent_entries(&mut self, projection: &Projection) {
+        let owner =
+            self.action.region().and_then(|region| projection.replica_on(region, self.owner()));
+        if let (Some(AdminGoal::Snapshot(_)), Some(owner), Some(start)) =
+            (self.goal(), owner, &mut self.start)
+        {
+            start.last = start.last.max(owner.last.index.prev());
+        }
     }
 
     /// Whether the request has waited, or has run unblocked, for [`ADMIN_TIMEOUT_MS`].

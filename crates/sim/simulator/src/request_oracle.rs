@@ -20,6 +20,7 @@ use types::{
     admin::{AdminError, AdminId, AdminState},
     id::{RegionId, StoreId},
     raft::{LogIndex, Role, Term},
+    scheduler::OperatorRequest,
     store::Region,
     time::{US_PER_MS, VirtualTime},
 };
@@ -159,7 +160,15 @@ impl RequestOracle {
     /// Checks that the scheduler does not replace a request behind the user's back.
     fn check_owners(&self, sim: &Simulation<Server>) -> Result<(), WrongResult> {
         let mut started = self.requests.values().filter(|request| {
+            // A transfer says that it was replaced, and stays open while its target can still win.
+            let is_replaced_transfer = request.state
+                == AdminState::Interrupted(AdminError::Replaced)
+                && matches!(
+                    request.action,
+                    Action::Operator { request: OperatorRequest::TransferLeader { .. } }
+                );
             matches!(request.state, AdminState::Interrupted(cause) if cause != AdminError::Reloaded)
+                && !is_replaced_transfer
                 && causes::is_displaced(&request.action, sim)
         });
         match (started.next(), started.next()) {

@@ -182,7 +182,7 @@ impl Conductor {
         }
 
         let region = earlier.action.region()?;
-        let has_operator = earlier.is_for_scheduler() && self.projection.has_operator(region);
+        let has_operator = earlier.may_have_operator() && self.projection.has_operator(region);
         let changes_region = !matches!(
             earlier.goal()?,
             AdminGoal::Leader(_) | AdminGoal::Snapshot(_) | AdminGoal::Compacted

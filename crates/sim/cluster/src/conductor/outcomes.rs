@@ -37,6 +37,9 @@ pub(super) struct Attempt<'a> {
 impl Conductor {
     /// Moves each request on to the phase that the cluster shows. Call it after anything happens.
     pub(super) fn review_requests(&mut self) {
+        for request in self.admin.delivered_at(self.now) {
+            request.include_concurrent_entries(&self.projection);
+        }
         let next_phase =
             |request: &TrackedRequest| match (request.phase(), Attempt::new(self, request)) {
                 (Phase::Sent | Phase::Waiting | Phase::Delivered, _) => None,
@@ -146,7 +149,7 @@ impl<'a> Attempt<'a> {
                 && self.has_handled_inputs(SCHEDULER)
                 && projection.is_known_to_scheduler(self.before.id)
         };
-        projection.has_operator(self.before.id)
+        self.request.may_have_operator() && projection.has_operator(self.before.id)
             || self.goal.new_member().is_some() && !has_last_word()
     }
 

@@ -51,7 +51,11 @@ impl Execution {
         let entry = owner.raft.log().last();
         match start.goal {
             _ if entry.index <= before.last => None,
-            AdminGoal::Compacted => Some(Self::Compaction { entry, truncated: before.truncated }),
+            AdminGoal::Compacted => {
+                // An earlier compaction may have reached other replicas before the owner.
+                let truncated = start.logs.values().map(|log| log.truncated).max()?;
+                Some(Self::Compaction { entry, truncated })
+            }
             AdminGoal::Snapshot(target) => Some(Self::Snapshot { target, entry }),
             _ => None,
         }

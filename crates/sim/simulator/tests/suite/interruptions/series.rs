@@ -213,6 +213,10 @@ fn results_explain_the_regions() {
 fn seeds_that_once_failed_pass() {
     // The scheduler refused a request, and finished booting later in the same round.
     check_seeds([1_206_216]);
+    // A replaced transfer was kept open by its successor's operator.
+    check_seeds([610, 1_320]);
+    // The leader's disk was full, so it lagged behind an earlier compaction.
+    check_seeds([1_274]);
 }
 
 /// `FIRST_SEED` selects other runs.
