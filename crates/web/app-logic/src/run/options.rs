@@ -167,7 +167,7 @@ impl Setup {
             }
             "symptom" => self.options.symptom = Some(text.to_owned()),
             "theme" => {
-                self.address.theme = self.parse(name, text, Theme::from_name, "auto, light, dark")
+                self.address.theme = self.parse(name, text, Theme::from_name, "auto, light, dark");
             }
             "title" if text.is_empty() => self.options.title = None,
             "title" => self.options.title = Some(truncate(text, MAX_TEXT_CHARS)),
