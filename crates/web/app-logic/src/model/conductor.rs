@@ -195,7 +195,7 @@ impl Model {
         opening::finish_figure(&mut self.page.session);
     }
 
-    /// Passes the encoded run to whoever has asked for it.
+    /// Passes the encoded run to the feature that requested it.
     fn on_link(&mut self, purpose: Purpose, link: Vec<u8>) {
         match purpose {
             Purpose::Share => self.request(ShareMsg::Encoded(Ok(link))),
