@@ -14,6 +14,8 @@ use super::{
 const LINE_HEIGHT: f64 = 18.0;
 const MENU_BUTTON_SIZE: f64 = 26.0;
 const COUNT_WIDTH: f64 = 60.0;
+/// Room for "no quorum" in its pill.
+const VERDICT_WIDTH: f64 = 84.0;
 const GROUP_LABEL_REACH: f64 = 240.0;
 /// How far a message reaches to either side of its link.
 const MESSAGE_MARGIN: f64 = 20.0;
@@ -133,8 +135,18 @@ fn place_link_label(layout: &Layout, space: &mut FreeSpace, link: &LinkScene) ->
     place_label(space, near, [(width, LINE_HEIGHT), (68.0, LINE_HEIGHT)], 24.0, |_| true)
 }
 
-/// Places the label closer to a store of its group than to any other, and off the cut lines. It
-/// stays next to that store, and out of the way of messages, as far as there is room.
+/// How well a place suits the label of a group. Each level includes the ones before it.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Fit {
+    Misleading,
+    /// Off the cut lines, and closer to a store of the group than to any other.
+    NearestToMember,
+    /// Beside that store, and on its side of the cut.
+    NextToMember,
+    ClearOfMessages,
+}
+
+/// Places the label with the best [`Fit`] for which there is room.
 fn place_group_label(
     layout: &Layout,
     space: &mut FreeSpace,
@@ -143,30 +155,33 @@ fn place_group_label(
 ) -> Option<Slot> {
     let longest = runs(layout, &group.stores).into_iter().max_by_key(Vec::len)?;
     let middle = longest[(longest.len() - 1) / 2].lerp(longest[longest.len() / 2], 0.5);
-    let nearest_member = |rect: Rect| {
-        let distance = |place: &&Place| place.center.distance(rect.center());
-        let nearest = layout.places.iter().min_by(|a, b| distance(a).total_cmp(&distance(b)))?;
-        group.stores.contains(&nearest.store).then_some(nearest.center)
-    };
-    let is_acceptable = |rect: Rect| nearest_member(rect).is_some() && !is_cut(rect, cuts);
-    let is_next_to_member = |rect: Rect| {
-        let is_next_to = |store: Point| {
-            rect.closest_to(store).distance(store) < 1.5 * layout.store_radius + LINE_HEIGHT
-                && !changes_side(Segment { from: store, to: rect.center() }, cuts)
-        };
-        nearest_member(rect).is_some_and(is_next_to) && !is_cut(rect, cuts)
-    };
-    let links = links_of(layout, &group.stores);
-    let is_out_of_way = |rect: Rect| {
-        let with_margin = rect.grown(MESSAGE_MARGIN);
-        is_next_to_member(rect) && !links.iter().any(|link| with_margin.is_crossed_by(*link))
-    };
-    let width = if group.counts_every_store() { 124.0 } else { 196.0 };
-    let sizes = [(width, LINE_HEIGHT), (72.0, LINE_HEIGHT)];
     let outside = middle.toward(layout.ring.center(), -2.2 * layout.store_radius);
-    place_label(space, outside, sizes, GROUP_LABEL_REACH, is_out_of_way)
-        .or_else(|| place_label(space, outside, sizes, GROUP_LABEL_REACH, is_next_to_member))
-        .or_else(|| place_label(space, outside, sizes, GROUP_LABEL_REACH, is_acceptable))
+    let width = if group.counts_every_store() { 124.0 } else { 196.0 };
+    let sizes = [(width, LINE_HEIGHT), (VERDICT_WIDTH, LINE_HEIGHT)];
+    [Fit::ClearOfMessages, Fit::NextToMember, Fit::NearestToMember].into_iter().find_map(|wanted| {
+        let is_acceptable = |rect| group_label_fit(layout, group, cuts, rect) >= wanted;
+        place_label(space, outside, sizes, GROUP_LABEL_REACH, is_acceptable)
+    })
+}
+
+fn group_label_fit(layout: &Layout, group: &Group, cuts: &[Vec<Point>], rect: Rect) -> Fit {
+    let distance = |place: &&Place| place.center.distance(rect.center());
+    let nearest = layout.places.iter().min_by(|a, b| distance(a).total_cmp(&distance(b)));
+    let Some(member) = nearest.filter(|place| group.stores.contains(&place.store)) else {
+        return Fit::Misleading;
+    };
+    let gap = rect.closest_to(member.center).distance(member.center);
+    let way = Segment { from: member.center, to: rect.center() };
+    let with_margin = rect.grown(MESSAGE_MARGIN);
+    if is_cut(rect, cuts) {
+        Fit::Misleading
+    } else if gap >= 1.5 * layout.store_radius + LINE_HEIGHT || changes_side(way, cuts) {
+        Fit::NearestToMember
+    } else if links_of(layout, &group.stores).any(|link| with_margin.is_crossed_by(link)) {
+        Fit::NextToMember
+    } else {
+        Fit::ClearOfMessages
+    }
 }
 
 /// Whether `way` crosses a cut line, which divides the stage beyond its ends as well.
@@ -181,12 +196,12 @@ fn changes_side(way: Segment, cuts: &[Vec<Point>]) -> bool {
 }
 
 /// The lines on which messages leave `stores` or reach them.
-fn links_of(layout: &Layout, stores: &[StoreId]) -> Vec<Segment> {
-    let from = |store: StoreId| {
+fn links_of(layout: &Layout, stores: &[StoreId]) -> impl Iterator<Item = Segment> {
+    let from = move |store: StoreId| {
         let others = layout.places.iter().filter(move |other| other.store != store);
         others.filter_map(move |other| layout.link(store, other.store))
     };
-    stores.iter().copied().flat_map(from).collect()
+    stores.iter().copied().flat_map(from)
 }
 
 fn is_cut(rect: Rect, cuts: &[Vec<Point>]) -> bool {
@@ -361,7 +376,7 @@ mod tests {
         for count in [3, 5] {
             let mut stores = ids(count);
             let layout = Layout::new(770.0, 470.0, &stores);
-            let links = links_of(&layout, &stores);
+            let links: Vec<_> = links_of(&layout, &stores).collect();
             for _ in 0..count {
                 stores.rotate_left(1);
                 for minority in 1..=stores.len() / 2 {
