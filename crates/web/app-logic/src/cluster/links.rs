@@ -13,6 +13,11 @@ pub(crate) fn is_cut(frame: &Frame, from: StoreId, to: StoreId) -> bool {
     frame.blocked.contains(&(from, to)) || frame.cut.iter().any(separates)
 }
 
+/// Whether messages pass between two stores in both directions.
+pub(crate) fn are_connected(frame: &Frame, a: StoreId, b: StoreId) -> bool {
+    !is_cut(frame, a, b) && !is_cut(frame, b, a)
+}
+
 /// The links that a change applies to.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Links {

@@ -11,6 +11,8 @@ use types::{
     view::FactBody,
 };
 
+use super::links::are_connected;
+
 /// How long a replica must make no progress before it is reported as stalled, in virtual
 /// microseconds.
 const STALL_THRESHOLD_US: u64 = 4_000_000;
@@ -56,13 +58,15 @@ impl Stalls {
         let Some(leader) = leaders.max_by_key(|store| store.term) else {
             return;
         };
-        let members = frame
+        let followers = frame
             .region
             .peers
             .iter()
             .map(|peer| peer.store)
-            .filter_map(|id| frame.stores.iter().find(|store| store.id == id));
-        for store in members.filter(|store| is_up(store) && are_connected(frame, leader, store)) {
+            .filter(|id| *id != leader.id && are_connected(frame, leader.id, *id))
+            .filter_map(|id| frame.stores.iter().find(|store| store.id == id))
+            .filter(|store| is_up(store));
+        for store in followers {
             let Some(need) = stall_reason(leader, store) else {
                 continue;
             };
@@ -95,15 +99,6 @@ impl Stalls {
 
 fn is_up(store: &StoreFrame) -> bool {
     matches!(store.status, ProcessStatus::Up | ProcessStatus::Late)
-}
-
-/// Whether neither a partition nor a blocked link separates two stores.
-fn are_connected(frame: &Frame, a: &StoreFrame, b: &StoreFrame) -> bool {
-    let a = a.id;
-    let b = b.id;
-    let is_open = !frame.blocked.contains(&(a, b)) && !frame.blocked.contains(&(b, a));
-    let group = |store| frame.cut.iter().position(|group| group.contains(&store));
-    a != b && is_open && group(a) == group(b)
 }
 
 fn stall_reason(leader: &StoreFrame, store: &StoreFrame) -> Option<Need> {

@@ -5,7 +5,10 @@ use i18n::{Key, key, message};
 use types::{id::StoreId, quorum::majority, raft::Role};
 
 use super::{Caption, store_message};
-use crate::text::{Arg, Message};
+use crate::{
+    cluster::links::are_connected,
+    text::{Arg, Message},
+};
 
 /// Whether the shown region can accept writes, and if not, how far it is from that.
 #[derive(Debug, Clone, Copy)]
@@ -181,11 +184,6 @@ pub(super) fn peers(frame: &Frame) -> impl Iterator<Item = &StoreFrame> {
 
 pub(super) const fn is_running(store: &StoreFrame) -> bool {
     matches!(store.status, ProcessStatus::Up | ProcessStatus::Late)
-}
-
-pub(super) fn are_connected(frame: &Frame, a: StoreId, b: StoreId) -> bool {
-    let is_blocked = frame.blocked.contains(&(a, b)) || frame.blocked.contains(&(b, a));
-    !is_blocked && frame.cut.iter().all(|group| group.contains(&a) == group.contains(&b))
 }
 
 /// Whether no leader has ever appended an entry.

@@ -12,11 +12,12 @@ use types::{
 
 use super::{
     Caption,
-    leadership::{are_connected, find_store, is_running},
+    leadership::{find_store, is_running},
     report::Report,
     scheduler, snapshot, store_message,
 };
 use crate::{
+    cluster::links::are_connected,
     features::regions::describe_range,
     text::{Arg, Message, format::join_stores, variants::describe_action},
 };

@@ -6,10 +6,10 @@ use types::{id::StoreId, raft::MessageKind};
 
 use super::{
     Caption,
-    leadership::{Leadership, are_connected, find_store, is_running},
+    leadership::{Leadership, find_store, is_running},
     store_message,
 };
-use crate::text::Message;
+use crate::{cluster::links::are_connected, text::Message};
 
 /// Describes a snapshot of the shown region that is due, or on its way from the leader.
 pub(super) fn describe_transfer(frame: &Frame) -> Option<Caption> {
