@@ -37,6 +37,6 @@ pub mod time;
 pub mod verdict;
 pub mod view;
 
-/// Incremented whenever engine behavior changes. A recording replays only on the version that made
-/// it.
+/// Incremented once in each release that changes the engine's behavior. A recording replays only
+/// on the version that made it.
 pub const ENGINE_VERSION: u32 = 23;

@@ -14,20 +14,32 @@ use crate::files::read_text;
 const GOLDEN_FILE: &str = "tests/golden/run-hashes.txt";
 
 /// Compares the engine in the working tree `root`, whose version is `version`, with that of the
-/// latest release tag. Without such a tag, or without Git, there is nothing to compare.
+/// latest release that has another one. A release's own tag therefore does not excuse it. Without
+/// such a tag, or without Git, there is nothing to compare.
 pub(crate) fn find_problems(root: &Path, version: &str) -> Result<Vec<String>> {
-    let describe = ["describe", "--tags", "--abbrev=0", "--match=v[0-9]*", "--exclude=*-*"];
-    let Ok(tag) = git(root, &describe) else {
-        return Ok(Vec::new());
-    };
-    let released = git(root, &["show", &format!("{tag}:{GOLDEN_FILE}")])?;
+    let newest_first = ["tag", "--list", "v[0-9]*", "--merged=HEAD", "--sort=-version:refname"];
+    let tags = git(root, &newest_first).unwrap_or_default();
     let current = read_text(&root.join(GOLDEN_FILE))?;
-    let mut problems = Vec::new();
-    if current.lines().eq(released.lines()) {
-        return Ok(problems);
+    let is_prerelease = |tag: &str| tag.contains('-');
+    for tag in tags.lines().filter(|tag| !is_prerelease(tag)) {
+        let released = git(root, &["show", &format!("{tag}:{GOLDEN_FILE}")])?;
+        if current.lines().ne(released.lines()) {
+            return check_increments(tag, &released, version, &current);
+        }
     }
-    let next = engine_version(&released)? + 1;
-    if engine_version(&current)? != next {
+    Ok(Vec::new())
+}
+
+/// `released` and `current` are the golden files of `tag` and of `version`, which differ.
+fn check_increments(
+    tag: &str,
+    released: &str,
+    version: &str,
+    current: &str,
+) -> Result<Vec<String>> {
+    let mut problems = Vec::new();
+    let next = engine_version(released)? + 1;
+    if engine_version(current)? != next {
         problems.push(format!("the engine has changed since {tag}: set ENGINE_VERSION to {next}"));
     }
     if minor_version(version) == minor_version(tag.trim_start_matches('v')) {
@@ -83,6 +95,11 @@ mod tests {
         assert_eq!(count_problems("0.1.1", 7, "bb")?, 2, "the hashes changed silently");
         assert_eq!(count_problems("0.1.1", 8, "bb")?, 1, "a patch has a new engine");
         assert_eq!(count_problems("0.2.0", 9, "bb")?, 1, "a release has two new engines");
+
+        count_problems("0.1.1", 8, "bb")?;
+        git(&root, &["commit", "--all", "--message", "Patch"])?;
+        git(&root, &["tag", "v0.1.1"])?;
+        assert_eq!(count_problems("0.1.1", 8, "bb")?, 1, "the patch is already tagged");
         Ok(())
     }
 }

@@ -24,14 +24,8 @@ fn run_hashes_match_golden_file() {
     }
     let golden = Golden::parse(FILE).expect("invalid golden file");
     assert!(
-        golden.version == actual.version || golden.runs != actual.runs,
-        "ENGINE_VERSION changed from {} to {}, but no run hash did",
-        golden.version,
-        actual.version
-    );
-    assert!(
         golden == actual,
-        "run hashes differ from those of version {}. If this is intended, bump \
+        "the engine differs from the golden file of version {}. If this is intended, bump \
          ENGINE_VERSION (now {}) once per release and run this test with {UPDATE_ENV_VAR}=1",
         golden.version,
         actual.version
