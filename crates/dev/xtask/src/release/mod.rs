@@ -6,6 +6,7 @@ pub(crate) mod engine;
 mod permanent;
 #[cfg(test)]
 mod tests;
+mod third_party;
 
 use std::path::{Path, PathBuf};
 
@@ -68,6 +69,7 @@ fn build_site(mut site: Files) -> Result<Files> {
     for license in ["LICENSE-APACHE", "LICENSE-MIT", "NOTICE"] {
         site.add_file_by_base_name(&exec::root().join(license))?;
     }
+    site.add("THIRD-PARTY-LICENSES", third_party::list_licenses()?.into_bytes());
     site.add("README.md", include_str!("README.md").into());
     site.add("package.json", package_json().into_bytes());
     site.add(CHECKSUM_FILE, site.list_checksums().into_bytes());

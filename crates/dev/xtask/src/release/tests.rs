@@ -29,6 +29,16 @@ fn site_has_notice_and_apache_license() -> Result<()> {
 }
 
 #[test]
+fn site_has_licenses_of_linked_crates_only() -> Result<()> {
+    let site = fake_site()?;
+    let licenses = site.text("THIRD-PARTY-LICENSES")?;
+    assert!(licenses.contains("\nbytes v1.") && licenses.contains("2018 Carl Lerche"));
+    assert!(licenses.contains("\nyew v0."));
+    assert!(!licenses.contains("\nraftstore v") && !licenses.contains("\nthirtyfour v"));
+    Ok(())
+}
+
+#[test]
 fn rejects_directory_without_page() {
     assert!(build_site(Files::default()).is_err());
 }
