@@ -49,7 +49,7 @@ pub(crate) fn run(options: &Serve, steps: &mut Steps) -> Result<()> {
         format!("cannot listen on {socket}: if the port is in use, choose another with --port")
     })?;
     let profile = if options.release { Profile::Release } else { Profile::Quick };
-    println!("Building the playground. On two cores, the first build takes 5 to 10 minutes.");
+    println!("Building the playground. On two cores, the first build takes 3 to 10 minutes.");
     let trunk = Trunk::prepare(profile, steps)?;
     let (mut command, path) = match options.page {
         Page::Playground => (trunk.command("serve")?, String::new()),

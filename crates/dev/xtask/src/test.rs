@@ -222,7 +222,7 @@ impl TestSite {
 pub(crate) fn run(options: &Test, steps: &mut Steps) -> Result<()> {
     let groups = options.groups();
     if options.is_default_run() {
-        println!("Running the default tests. On two cores, the first run takes 7 to 10 minutes.");
+        println!("Running the default tests. On two cores, the first run takes 4 to 10 minutes.");
     }
     let environment = TestEnvironment::prepare(options, &groups, steps)?;
     let run_batch = |batch: &[Group], steps: &mut Steps| -> Reports {
