@@ -7,7 +7,12 @@ use frames::{
 use i18n::{Key, key};
 use serde::{Deserialize, Serialize};
 use types::{
-    admin::AdminState, id::StoreId, quorum::tolerated_failures, raft::Role, store::AdminCommand,
+    admin::AdminState,
+    id::StoreId,
+    quorum::tolerated_failures,
+    raft::{RaftFact, Role},
+    store::AdminCommand,
+    view::FactBody,
 };
 
 use super::GuideMsg;
@@ -109,11 +114,8 @@ impl Step {
     /// Whether the step has happened by the time of `frame`. This depends on the state, and not on
     /// the latest action, because several actions can fall between two frames.
     pub(super) fn has_happened(self, frame: &Frame, done: &[Self]) -> bool {
-        use RegionEventKind::{MembersChanged, SnapshotInstalled, Split};
-
         let mut crashed =
             frame.stores.iter().filter(|store| store.status == ProcessStatus::Crashed);
-        let mut events = frame.region_events.iter().map(|event| &event.kind);
         match self {
             Self::Write => count_writes(frame) > 0,
             Self::Inside => false,
@@ -123,9 +125,10 @@ impl Step {
             Self::WriteMore => count_writes(frame) >= WRITES_FOR_SPLIT,
             // Not the event, because the first membership change also compacts an entry.
             Self::Compact => frame.admin.iter().any(is_completed_compaction),
-            Self::Snapshot => events.any(|kind| matches!(kind, SnapshotInstalled { .. })),
-            Self::Membership => events.any(|kind| *kind == MembersChanged),
-            Self::Split => events.any(|kind| *kind == Split),
+            Self::Snapshot => has_installed_snapshot(frame),
+            // A cluster starts with one region, whose epoch is 1/1.
+            Self::Membership => frame.region.epoch.conf_ver > 1,
+            Self::Split => frame.region.epoch.version > 1,
         }
     }
 
@@ -182,6 +185,15 @@ fn is_completed_compaction(operation: &AdminOperation) -> bool {
     };
     operation.state == AdminState::Done
         && matches!(request.command, AdminCommand::CompactLog { .. })
+}
+
+/// A snapshot leaves no trace in the state. The events go back to the latest action, and the facts
+/// to the previous frame, and either can be the earlier.
+fn has_installed_snapshot(frame: &Frame) -> bool {
+    let mut events = frame.region_events.iter().map(|event| &event.kind);
+    let mut facts = frame.facts.iter().map(|reported| &reported.fact.body);
+    events.any(|kind| matches!(kind, RegionEventKind::SnapshotInstalled { .. }))
+        || facts.any(|body| matches!(body, FactBody::Raft(RaftFact::SnapshotRestored { .. })))
 }
 
 fn count_writes(frame: &Frame) -> usize {

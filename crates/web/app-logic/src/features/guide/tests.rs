@@ -1,5 +1,10 @@
-use frames::{ProcessStatus, RegionEvent, RegionEventKind, action::Action};
-use types::{id::StoreId, raft::LogIndex};
+use frames::{FactFrame, ProcessStatus, RegionEvent, RegionEventKind, action::Action};
+use types::{
+    event::EventId,
+    id::StoreId,
+    raft::{LogIndex, LogPosition, RaftFact},
+    view::{Fact, FactBody},
+};
 
 use super::{step::cut_off_leader, *};
 use crate::{
@@ -33,6 +38,24 @@ fn healing_counts_even_if_the_next_action_precedes_the_next_frame() {
 }
 
 #[test]
+fn region_steps_count_after_the_next_action_clears_the_events() {
+    let mut frame = frame(2_000);
+    frame.region.epoch.conf_ver = 2;
+    frame.region.epoch.version = 2;
+    let restored = RaftFact::SnapshotRestored { last: LogPosition::default(), prefix_hash: 0 };
+    let fact = Fact {
+        cause: EventId::default(),
+        waited_for: None,
+        region: frame.region.id,
+        body: FactBody::Raft(restored),
+    };
+    frame.facts = vec![FactFrame { store: StoreId::new(2), at: frame.now, fact }];
+    let mut guide = Guide::default();
+    guide.record(&frame);
+    assert_eq!(guide.done, [Step::Snapshot, Step::Membership, Step::Split]);
+}
+
+#[test]
 fn crash_step_spares_a_leader_that_has_not_stepped_down() {
     let mut frame = frame(1_000);
     frame.stores[4].leader = Some(StoreId::new(5));
@@ -48,6 +71,7 @@ fn removal_does_not_complete_the_compaction_step() {
         [RegionEventKind::Compacted { to: LogIndex::new(1) }, RegionEventKind::MembersChanged];
     let (region, store, at) = (frame.region.id, StoreId::new(1), frame.now);
     frame.region_events = kinds.map(|kind| RegionEvent { region, store, at, kind }).to_vec();
+    frame.region.epoch.conf_ver = 2;
     let mut guide = Guide::default();
     guide.record(&frame);
     assert_eq!(guide.done, [Step::Membership]);
