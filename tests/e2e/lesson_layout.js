@@ -21,10 +21,12 @@ for (const element of visible(".logs__command > *, .data__cell, .map__data")) {
 
 // The clicks of the test would scroll to a control, so check that each one is on top already.
 for (const element of visible(".lesson :is(button, a):not(:disabled), .store, .map__grid [role=gridcell]")) {
-  const { left, width, top, height } = element.getBoundingClientRect();
-  const found = document.elementFromPoint(left + width / 2, top + height * 0.75);
-  if (!found || !(element.contains(found) || found.closest(".stage")?.contains(element))) {
-    report(element, "is covered");
+  // A link that wraps has a box on each line.
+  for (const { left, width, top, height } of element.getClientRects()) {
+    const found = document.elementFromPoint(left + width / 2, top + height * 0.75);
+    if (!found || !(element.contains(found) || found.closest(".stage")?.contains(element))) {
+      report(element, "is covered");
+    }
   }
 }
 
