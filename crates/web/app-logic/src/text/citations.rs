@@ -1,5 +1,9 @@
 //! Finds the works that a text cites. This is the only place in the page that has their URLs.
 
+/// Cloudflare's report of its etcd outage in November 2020.
+pub const OUTAGE_REPORT_URL: &str =
+    "https://blog.cloudflare.com/a-byzantine-failure-in-the-real-world/";
+
 /// What separates the citations in a lesson's reading or in a glossary entry's source.
 const SEPARATORS: [char; 3] = [';', '；', '·'];
 
@@ -128,6 +132,15 @@ mod tests {
             assert_eq!(urls(english).len(), english.split(';').count(), "{english}");
             assert_eq!(urls(chinese), urls(english), "{chinese}");
         }
+    }
+
+    /// The gallery is a static page, so it has its own copies of the URLs.
+    #[test]
+    fn gallery_links_to_the_same_sources() {
+        let gallery = read_files("../../../www/examples/gallery.html");
+        let links: Vec<&str> =
+            gallery.split('"').filter(|text| text.starts_with("https://")).collect();
+        assert_eq!(links, [PAPER, OUTAGE_REPORT_URL]);
     }
 
     #[test]

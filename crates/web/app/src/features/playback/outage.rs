@@ -1,14 +1,12 @@
 //! The links of the two figures that show a real outage.
 
-use app_logic::{features::playback::PlayerMsg, run::Origin};
+use app_logic::{features::playback::PlayerMsg, run::Origin, text::citations::OUTAGE_REPORT_URL};
 use i18n::key;
 use protocol::OtherRun;
 use ui::Button;
 use yew::prelude::*;
 
 use crate::hooks::{use_dispatch, use_selector, use_translation};
-
-const REPORT_URL: &str = "https://blog.cloudflare.com/a-byzantine-failure-in-the-real-world/";
 
 /// Leads to the report and, outside an embed, to the other figure. Renders nothing for other runs.
 #[function_component]
@@ -33,7 +31,7 @@ pub fn OutageLinks() -> Html {
                     { t.t(label) }
                 </Button>
             }
-            <a class="button button--small button--quiet" href={REPORT_URL} target="_blank"
+            <a class="button button--small button--quiet" href={OUTAGE_REPORT_URL} target="_blank"
                 rel="noopener" data-testid="outage-report">
                 { t.t(key!("outage-report")) }
             </a>
