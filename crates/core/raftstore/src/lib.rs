@@ -92,7 +92,7 @@
 //! With several stores, the host has two more jobs. It delivers each of the output's `messages` to
 //! the destination store as an `Input::Message`, and it sends `Input::Wake` at the output's
 //! `wake_at` time, which drives elections and heartbeats. Messages may be lost, delayed or
-//! reordered. The repository's `tests/harness/src/store.rs` contains a complete host.
+//! reordered. The repository's `tests/harness/src/store/mod.rs` contains a complete host.
 //!
 //! # References
 //!

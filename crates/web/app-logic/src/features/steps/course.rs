@@ -53,7 +53,7 @@ const PROPOSE: Job = job("proposeRaftCommand", "Raft.Start", "raftstore/src/peer
 const APPEND: Job = job("Raft.handleAppendEntries", "AppendEntries", "raft/src/replication.rs");
 const READY: Job = job("HandleRaftReady", "", "raftstore/src/peer/ready.rs");
 const SEND: Job = job("peer.Send", "ClientEnd.Call", "raftstore/src/peer/ready.rs");
-const SAVE: Job = job("PeerStorage.SaveReadyState", "Raft.persist", "raftstore/src/storage.rs");
+const SAVE: Job = job("PeerStorage.SaveReadyState", "Raft.persist", "raftstore/src/storage/mod.rs");
 const SYNC: Job = job("WriteBatch.WriteToDB", "Persister.Save", "raftstore/src/store/write.rs");
 const COMMIT: Job = job("Raft.Step", "commitIndex", "raft/src/replication.rs");
 const APPLY: Job = job("HandleRaftReady", "StateMachine.DoOp", "raftstore/src/peer/apply.rs");
@@ -74,14 +74,14 @@ const INSTALL: Job = job(
     "raftstore/src/peer/snapshot/install.rs",
 )
 .shown_in("inside-snapshot");
-const COMPACT: Job = job("ScheduleCompactLog", "Raft.Snapshot", "raftstore/src/storage.rs")
+const COMPACT: Job = job("ScheduleCompactLog", "Raft.Snapshot", "raftstore/src/storage/mod.rs")
     .shown_in("log-compaction");
 const CHANGE: Job = job("RawNode.ApplyConfChange", "", "raftstore/src/peer/change.rs")
     .shown_in("single-server-changes");
 const SPLIT: Job =
     job("HandleRaftReady", "", "raftstore/src/peer/split.rs").shown_in("inside-split");
 const SAVE_REGION: Job =
-    job("meta.WriteRegionState", "", "raftstore/src/storage.rs").shown_in("inside-split");
+    job("meta.WriteRegionState", "", "raftstore/src/storage/mod.rs").shown_in("inside-split");
 const MERGE: Job = job("", "", "raftstore/src/peer/merge.rs");
 const CREATE: Job =
     job("createPeer", "", "raftstore/src/store/lifecycle.rs").shown_in("inside-split");

@@ -320,7 +320,7 @@ fn run_without_servers_is_titled_with_message_and_shows_output() {
 }
 
 /// The example run. `crates/lab/README.md` explains how to regenerate it.
-pub(crate) const EXAMPLE_RUN: &[u8] = include_bytes!("../../app/example.run");
+pub(crate) const EXAMPLE_RUN: &[u8] = include_bytes!("../../../app/example.run");
 
 fn state_with_example() -> State {
     let mut state = State::default();

@@ -339,7 +339,7 @@ mod tests {
 
     #[test]
     fn recording_of_other_engine_names_both_versions() {
-        let file = include_bytes!("../../../../../tests/fixtures/run.recording");
+        let file = include_bytes!("../../../../../../tests/fixtures/run.recording");
         let mut recording = Recording::decode(file).expect("the fixture is a recording");
         for segment in &mut recording.segments {
             segment.engine_version = 7;
