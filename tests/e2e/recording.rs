@@ -8,9 +8,9 @@ use std::{
 
 use anyhow::{Context, Result, bail, ensure};
 use cluster::{
-    ExternalInput, Recording, Server,
+    ExternalInput, Recording,
     replay::{SegmentEnd, StoreEnd, replay},
-    sim::{Simulation, SimulationConfig},
+    simulator::{Simulation, SimulationConfig},
 };
 use frames::{ProcessStatus, StoreFrame, action::Action};
 use protocol::{Hashes, Run};
@@ -190,7 +190,7 @@ fn run_natively(settings: Settings, recording: &Recording, end: VirtualTime) -> 
     }
     let mut config = SimulationConfig::without_faults(settings.seed);
     config.cluster.settings = settings;
-    let mut native = Simulation::<Server>::new(config);
+    let mut native = Simulation::new(config);
     native.run_until(end);
     Ok(native.segment_end())
 }

@@ -2,7 +2,7 @@
 
 use std::ops::RangeBounds;
 
-use simulator::golden::{FILE, FIRST_MULTI_REGION_SEED, Golden, SEEDS};
+use soak::golden::{FILE, FIRST_MULTI_REGION_SEED, Golden, SEEDS};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 fn check_seeds(seeds: impl RangeBounds<u64>) {

@@ -10,7 +10,7 @@ use app_logic::{
     },
 };
 use cluster::{
-    ExternalInput, Recording, Server,
+    ExternalInput, Recording,
     replay::{Goal, Playback},
 };
 use frames::{Frame, permission::PERMISSIONS};
@@ -145,7 +145,7 @@ async fn check_all_commands(page: &Page) -> Result<()> {
     page.play().await?;
     page.put("key", "2").await?;
     let recording = Recording::decode(&page.recording().await?)?;
-    let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
+    let mut playback = Playback::new(recording, RULE_REGISTRIES);
     playback.seek(Goal::Time(playback.span().1))?;
     ensure!(playback.matches_recording(), "the replay diverged");
     copy_from_past(page).await

@@ -2,7 +2,7 @@
 
 #![no_main]
 
-use cluster::{Node, RuleRegistries, Server};
+use cluster::{RuleRegistries, Server};
 use libfuzzer_sys::fuzz_target;
 use raftstore::{audit, rows};
 use types::{

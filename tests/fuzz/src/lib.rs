@@ -1,6 +1,6 @@
 //! Code shared by the fuzz targets.
 
-use cluster::{Recording, Server, replay::replay_nodes};
+use cluster::{Recording, replay::replay_with_registries};
 use mutants::RULE_REGISTRIES;
 use types::codec;
 
@@ -32,6 +32,6 @@ pub fn open_recording(chunks: &[u8]) {
     };
     let is_short = |segment: &cluster::Segment| segment.end.now.get() <= MAX_RUN_US;
     if recording.segments.iter().all(is_short) {
-        let _ = replay_nodes::<Server>(&recording, &RULE_REGISTRIES);
+        let _ = replay_with_registries(&recording, &RULE_REGISTRIES);
     }
 }

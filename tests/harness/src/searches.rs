@@ -6,14 +6,8 @@ use std::collections::VecDeque;
 use std::sync::Mutex;
 
 /// The store bugs that `mutants/tests/suite/stores.rs` tests.
-pub const STORE_BUGS_WITH_OWN_TEST: [&str; 6] = [
-    "leader_hint_missing",
-    "proposals_dropped_on_destroy",
-    "split_at_start_key",
-    "split_without_sessions",
-    "unlimited_log_compacted",
-    "log_size_not_checked",
-];
+pub const STORE_BUGS_WITH_OWN_TEST: [&str; 3] =
+    ["split_at_start_key", "unlimited_log_compacted", "log_size_not_checked"];
 
 /// Maps `work` over `items` on two threads, preserving the order of results.
 pub fn map_on_two_threads<T: Send, R: Send>(items: Vec<T>, work: impl Fn(T) -> R + Sync) -> Vec<R> {

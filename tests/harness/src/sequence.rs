@@ -2,9 +2,7 @@
 //! fuzzer in `fuzz/`.
 
 use bytes::Bytes;
-use raft::{
-    Config, Instrumentation, Instrumented, Lease, Limits, RawNode, Ready, Restored, Uninstrumented,
-};
+use raft::{Config, Lease, Limits, RawNode, Ready, Restored};
 use types::codec;
 use types::id::PeerId;
 use types::raft::{
@@ -50,15 +48,12 @@ pub struct Counts {
 ///
 /// Panics if a rejected message changes the peer's state or a limit is exceeded.
 pub fn run_random_sequence(rng: &mut dyn RandomSource, messages: usize) -> Counts {
-    if rng.one_in(2) {
-        Driver::new(rng, Instrumented::TRACED).deliver_random_messages(rng, messages)
-    } else {
-        Driver::new(rng, Uninstrumented).deliver_random_messages(rng, messages)
-    }
+    let trace = rng.one_in(2);
+    Driver::new(rng, trace).deliver_random_messages(rng, messages)
 }
 
-struct Driver<O: Instrumentation> {
-    node: RawNode<O>,
+struct Driver {
+    node: RawNode,
     /// The sequence number of each Ready that is not yet persisted.
     pending_writes: Vec<u64>,
     /// The index to report as applied once `pending_writes` complete.
@@ -67,8 +62,8 @@ struct Driver<O: Instrumentation> {
     counts: Counts,
 }
 
-impl<O: Instrumentation> Driver<O> {
-    fn new(rng: &mut dyn RandomSource, instrumentation: O) -> Self {
+impl Driver {
+    fn new(rng: &mut dyn RandomSource, trace: bool) -> Self {
         let preset = Preset::PROTOCOLS[usize::try_from(rng.random_below(3)).expect("out of range")];
         let voters = (1..=1 + rng.random_below(5)).map(PeerId::new).collect();
         let lease = Lease { duration_us: 900, refusal_us: 1_000 };
@@ -76,6 +71,7 @@ impl<O: Instrumentation> Driver<O> {
             limits: LIMITS,
             lease: rng.one_in(3).then_some(lease),
             seed: rng.random_below(1_000),
+            trace,
             ..Config::from_preset(preset, PeerId::new(1), voters)
         };
         let restored = Restored {
@@ -84,8 +80,7 @@ impl<O: Instrumentation> Driver<O> {
             ..Restored::default()
         };
         Self {
-            node: RawNode::with_instrumentation(config, restored, instrumentation)
-                .expect("failed to start"),
+            node: RawNode::new(config, restored).expect("failed to start"),
             pending_writes: Vec::new(),
             to_apply: LogIndex::ZERO,
             clock_us: 0,

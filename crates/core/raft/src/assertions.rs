@@ -8,15 +8,15 @@
 
 use types::raft::HardState;
 
-use crate::instrumentation::Instrumentation;
+use crate::CORRECT;
 use crate::peer::Peer;
 use crate::progress::Progress;
 
-impl<O: Instrumentation> Peer<O> {
+impl Peer {
     /// Whether this peer has used only the correct rules since it started. Removing an injected bug
     /// does not repair the state that the bug has damaged.
     pub(crate) fn is_bug_free(&self) -> bool {
-        !self.had_injected_bug && self.instrumentation.custom_rules().is_none()
+        !self.had_injected_bug && std::ptr::eq(self.rules, &CORRECT)
     }
 
     /// Asserts that this peer is the leader. `action` completes the sentence "it cannot ...".
@@ -96,13 +96,13 @@ mod tests {
     use types::raft::{LogIndex, Term};
 
     use super::*;
-    use crate::{CORRECT, Config, Instrumented, Restored, Rules};
+    use crate::{Config, Restored, Rules};
 
     static BUGGY: Rules = Rules { is_own_vote_durable: |_, _| true, ..CORRECT };
 
-    fn follower() -> Peer<Instrumented> {
+    fn follower() -> Peer {
         let config = Config::new(PeerId::new(1), [1, 2, 3].map(PeerId::new).to_vec());
-        Peer::new(config, Restored::default(), Instrumented::default()).expect("valid config")
+        Peer::new(config, Restored::default(), &CORRECT).expect("valid config")
     }
 
     #[test]

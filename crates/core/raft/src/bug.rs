@@ -4,14 +4,8 @@
 /// A mistake that is made on purpose if it is in [`crate::Rules::bugs`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Bug {
-    /// A follower acknowledges its whole log, which may differ from the leader's.
-    FollowerAcksLastIndex,
-    /// A leader counts its own unpersisted entries toward the quorum.
-    OwnEntriesCountedBeforePersist,
     /// A leadership transfer never times out, and blocks all proposals.
     TransferNeverAborted,
-    /// A new leader ignores an unapplied membership change in its log.
-    PendingConfChangeIgnored,
     /// Committed entries that do not fit in a Ready are never applied.
     CommittedEntriesSkipped,
     /// A peer ignores the membership in a snapshot.

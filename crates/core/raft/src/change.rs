@@ -9,7 +9,6 @@ use types::raft::{
 };
 
 use crate::error::{ConfChangeError, ProposeError};
-use crate::instrumentation::Instrumentation;
 use crate::membership::{Membership, VoterSets};
 use crate::peer::Peer;
 use crate::progress::Progress;
@@ -25,7 +24,7 @@ pub fn decode_conf_change(entry: &Entry) -> Option<ConfChange> {
     }
 }
 
-impl<O: Instrumentation> Peer<O> {
+impl Peer {
     /// Appends a membership change. Fails if an earlier change has not been applied yet.
     pub(crate) fn propose_conf_change(
         &mut self,
@@ -33,7 +32,7 @@ impl<O: Instrumentation> Peer<O> {
     ) -> Result<LogPosition, ProposeError> {
         self.check_accepts_proposals()?;
         let check = ChangeCheck { pending: self.pending_change, applied: self.applied };
-        if !rule!(self.instrumentation, may_propose_conf_change(&check)) {
+        if !(self.rules.may_propose_conf_change)(&check) {
             return Err(ProposeError::ChangePending { index: check.pending });
         }
         self.membership.with_change(change)?;
@@ -93,7 +92,7 @@ impl<O: Instrumentation> Peer<O> {
         let is_voter = voter_sets.incoming || voter_sets.outgoing;
         let is_learner = !is_voter && self.membership.contains(member);
         let is_counted_learner =
-            is_learner && rule!(self.instrumentation, counts_toward_quorum(MemberKind::Learner));
+            is_learner && (self.rules.counts_toward_quorum)(MemberKind::Learner);
         VoterSets { incoming: voter_sets.incoming || is_counted_learner, ..voter_sets }
     }
 

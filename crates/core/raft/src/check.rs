@@ -7,11 +7,10 @@ use types::raft::{
 
 use crate::config::MAX_TERM_OR_INDEX;
 use crate::error::StepError;
-use crate::instrumentation::Instrumentation;
 use crate::membership::Membership;
 use crate::peer::Peer;
 
-impl<O: Instrumentation> Peer<O> {
+impl Peer {
     /// Checks the sender and recipient IDs, the numeric ranges and the order of the entries. These
     /// checks do not need the log.
     pub(crate) fn validate_message(&self, message: &Message) -> Result<(), StepError> {

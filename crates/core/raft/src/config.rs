@@ -112,11 +112,15 @@ pub struct Config {
     pub seed: u64,
     /// The peer's clock at startup, in microseconds. Used only for leases.
     pub clock_us: u64,
+    /// Whether the peer emits [`Ready::facts`] and computes prefix hashes. Stores always do. Tracing
+    /// changes no decision, but a Ready that contains only facts still gets a sequence number.
+    #[serde(skip)]
+    pub trace: bool,
 }
 
 impl Config {
     /// Creates a configuration with TinyKV's defaults: an election timeout of 10 to 19 ticks, a
-    /// heartbeat every tick, and a no-op entry on election.
+    /// heartbeat every tick, and a no-op entry on election. Tracing is enabled.
     #[must_use]
     pub fn new(id: PeerId, voters: Vec<PeerId>) -> Self {
         Self {
@@ -133,6 +137,7 @@ impl Config {
             limits: Limits::default(),
             seed: 0,
             clock_us: 0,
+            trace: true,
         }
     }
 

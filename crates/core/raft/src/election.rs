@@ -8,13 +8,11 @@ use types::raft::{
     Role, RoleReason, Term, VoteVerdict,
 };
 
-use crate::Bug;
-use crate::instrumentation::Instrumentation;
 use crate::peer::Peer;
 use crate::quorum::{VoteResult, majority};
 use crate::rules::{CampaignCheck, PreVoteRequest, VoteLeaseCheck, VoteRequest};
 
-impl<O: Instrumentation> Peer<O> {
+impl Peer {
     /// Starts an election if this peer is allowed to campaign. If pre-vote is enabled, a pre-vote
     /// runs first. A leadership transfer skips the pre-vote.
     pub(crate) fn campaign(&mut self, reason: RoleReason) {
@@ -27,7 +25,7 @@ impl<O: Instrumentation> Peer<O> {
             in_lease: self.is_bound_by_lease(transfer),
         };
         let has_next_term = self.term().get() + 1 < MAX_SAFE;
-        if !rule!(self.instrumentation, may_campaign(&check)) || !has_next_term {
+        if !(self.rules.may_campaign)(&check) || !has_next_term {
             if !self.is_leader() {
                 self.timer.reset_randomized();
             }
@@ -41,63 +39,6 @@ impl<O: Instrumentation> Peer<O> {
         } else {
             self.become_candidate(reason);
         }
-    }
-
-    /// Handles `TimeoutNow`, with which the leader asks this peer to campaign. The message is sent
-    /// only once, so if committed membership changes are still unapplied, the election is deferred
-    /// instead of dropped.
-    pub(crate) fn handle_timeout_now(&mut self) {
-        self.campaigns_once_applied = self.has_unapplied_membership();
-        if !self.campaigns_once_applied {
-            self.campaign(RoleReason::LeaderTransfer);
-        }
-    }
-
-    /// Starts an election that was deferred until a membership change or snapshot was applied.
-    pub(crate) fn maybe_resume_campaign(&mut self) {
-        if self.campaigns_once_applied && !self.has_unapplied_membership() {
-            self.campaigns_once_applied = false;
-            self.campaign(RoleReason::LeaderTransfer);
-        }
-    }
-
-    /// Whether this peer must withhold its vote because a leader's lease may still be valid. If so,
-    /// the peer must not campaign either.
-    fn is_bound_by_lease(&self, transfer: bool) -> bool {
-        let check = VoteLeaseCheck { check_quorum: false, ..self.build_vote_lease_check(transfer) };
-        rule!(self.instrumentation, in_lease(&check))
-    }
-
-    /// Whether this peer has a committed membership change or a snapshot that it has not applied
-    /// yet.
-    fn has_unapplied_membership(&self) -> bool {
-        self.has_unapplied_snapshot() || self.has_unapplied_conf_change()
-    }
-
-    fn has_unapplied_snapshot(&self) -> bool {
-        self.applied < self.log.truncated().index
-    }
-
-    fn has_unapplied_conf_change(&self) -> bool {
-        self.has_conf_change_in(self.applied.next(), self.hard_state.commit)
-    }
-
-    fn has_conf_change_in(&self, from: LogIndex, to: LogIndex) -> bool {
-        from <= to && self.log.entries(from, to).any(|entry| entry.kind == EntryKind::ConfChange)
-    }
-
-    /// Asks the other voters whether they would vote for this peer in the next term, without
-    /// changing the current term. The peer's own pre-vote counts immediately, because pre-votes are
-    /// not binding.
-    fn become_pre_candidate(&mut self, reason: RoleReason) {
-        self.enter_candidate_role(Role::PreCandidate, reason);
-        let term = self.term().next();
-        let last = self.log.last();
-        let commit = self.commit_position();
-        for to in self.other_voters() {
-            self.send_with_term(term, to, MessageBody::PreVote { last, commit }, false);
-        }
-        self.count_vote(self.id, true);
     }
 
     /// Starts an election in a new term. Vote requests are sent, and the peer's own vote is
@@ -126,47 +67,14 @@ impl<O: Instrumentation> Peer<O> {
         self.report_role(reason);
     }
 
-    fn other_voters(&self) -> Vec<PeerId> {
-        let mut voters = self.membership.voters();
-        voters.retain(|&voter| voter != self.id);
-        voters
-    }
-
-    /// Responds to a pre-vote request for `term`. A granted pre-vote carries that term, so the
-    /// candidate can match the response to its request.
-    pub(crate) fn handle_pre_vote(&mut self, candidate: PeerId, term: Term, last: LogPosition) {
-        let verdict = rule!(
-            self.instrumentation,
-            decide_pre_vote(&PreVoteRequest {
-                term,
-                own_term: self.term(),
-                vote: self.vote_rule_input(candidate, last),
-            })
-        );
-        let granted = verdict == VoteVerdict::Granted;
-        self.report_vote(candidate, term, last, verdict, true);
-        let response_term = if granted { term } else { self.term().max(term.prev()) };
-        let commit = self.commit_position();
-        let response = MessageBody::PreVoteResponse { granted, commit };
-        self.send_with_term(response_term, candidate, response, false);
-    }
-
-    pub(crate) fn handle_pre_vote_response(&mut self, voter: PeerId, term: Term, granted: bool) {
-        let is_current = !granted || term == self.term().next();
-        if self.role == Role::PreCandidate && is_current {
-            self.count_vote(voter, granted);
-        }
-    }
-
     /// Responds to a vote request for the current term.
     pub(crate) fn handle_vote_request(&mut self, candidate: PeerId, last: LogPosition) {
-        let verdict =
-            rule!(self.instrumentation, decide_vote(&self.vote_rule_input(candidate, last)));
+        let verdict = (self.rules.decide_vote)(&self.vote_rule_input(candidate, last));
         let granted = verdict == VoteVerdict::Granted;
         if granted {
             self.hard_state.vote = Some(candidate);
         }
-        if rule!(self.instrumentation, should_reset_election_timer(verdict)) {
+        if (self.rules.should_reset_election_timer)(verdict) {
             self.timer.reset();
         }
         self.report_vote(candidate, self.term(), last, verdict, false);
@@ -175,57 +83,16 @@ impl<O: Instrumentation> Peer<O> {
         self.send(candidate, response, granted);
     }
 
-    pub(crate) fn report_vote(
-        &mut self,
-        candidate: PeerId,
-        term: Term,
-        candidate_last: LogPosition,
-        verdict: VoteVerdict,
-        pre_vote: bool,
-    ) {
-        self.report_fact(|peer| RaftFact::VoteDecided {
-            candidate,
-            term,
-            verdict,
-            candidate_last,
-            own_last: peer.log.last(),
-            pre_vote,
-        });
-    }
-
-    fn vote_rule_input(&self, candidate: PeerId, last: LogPosition) -> VoteRequest {
-        VoteRequest {
-            candidate,
-            candidate_last: last,
-            vote: self.hard_state.vote,
-            leader: self.leader,
-            own_last: self.log.last(),
-        }
-    }
-
     pub(crate) fn handle_vote_response(&mut self, voter: PeerId, granted: bool) {
         if self.role == Role::Candidate {
             self.count_vote(voter, granted);
         }
     }
 
-    /// Handles a vote from an earlier term, which is counted only if a bug is injected (see
-    /// [`is_vote_current`](crate::rules::is_vote_current)).
-    pub(crate) fn count_stale_vote(&mut self, message: &Message) {
-        if let MessageBody::RequestVoteResponse { granted: true, .. } = message.body
-            && rule!(self.instrumentation, is_vote_current(message.term, self.term()))
-            && matches!(self.role, Role::Candidate | Role::Follower)
-        {
-            self.count_vote(message.from, true);
-        }
-    }
-
     /// Counts the candidate's own vote once it is persisted.
     pub(crate) fn count_own_vote(&mut self) {
         let is_uncounted = self.role == Role::Candidate && !self.votes.contains_key(&self.id);
-        if is_uncounted
-            && rule!(self.instrumentation, is_own_vote_durable(self.hard_state, self.durable))
-        {
+        if is_uncounted && (self.rules.is_own_vote_durable)(self.hard_state, self.durable) {
             self.count_vote(self.id, true);
         }
     }
@@ -268,32 +135,14 @@ impl<O: Instrumentation> Peer<O> {
             let count_votes = |granted: bool| {
                 voters.iter().filter(|&&voter| vote_of(voter) == Some(granted)).count()
             };
-            rule!(
-                self.instrumentation,
-                vote_result(voters.len(), count_votes(true), count_votes(false))
-            )
+            (self.rules.vote_result)(voters.len(), count_votes(true), count_votes(false))
         };
         let conf_state = self.membership.state();
         let incoming = tally(&conf_state.voters);
         if conf_state.is_joint() {
-            rule!(self.instrumentation, joint_vote_result(incoming, tally(&conf_state.outgoing)))
+            (self.rules.joint_vote_result)(incoming, tally(&conf_state.outgoing))
         } else {
             incoming
-        }
-    }
-
-    /// Steps down if no quorum has responded since the last check.
-    pub(crate) fn check_quorum_or_step_down(&mut self) {
-        self.assert_leader("check its quorum");
-        let active: Vec<PeerId> = self
-            .followers
-            .iter_mut()
-            .filter_map(|follower| follower.take_recently_active().then_some(follower.id()))
-            .collect();
-        let vote_result =
-            self.vote_result(|voter| Some(voter == self.id || active.contains(&voter)));
-        if !rule!(self.instrumentation, passes_quorum_check(vote_result)) {
-            self.become_follower(self.term(), None, RoleReason::QuorumLost);
         }
     }
 
@@ -319,7 +168,7 @@ impl<O: Instrumentation> Peer<O> {
         self.timer.reset_randomized();
         self.report_role(RoleReason::Won);
         let last = self.log.last_index();
-        let next = rule!(self.instrumentation, initial_next_index(last));
+        let next = (self.rules.initial_next_index)(last);
         self.followers = self
             .membership
             .members()
@@ -329,13 +178,150 @@ impl<O: Instrumentation> Peer<O> {
             .collect();
         // Any entry of the log may be an unapplied membership change.
         self.pending_change = last;
-        if self.instrumentation.injects(Bug::PendingConfChangeIgnored) {
-            self.pending_change = LogIndex::ZERO;
-        }
         self.reads.reset();
         self.uncommitted_bytes = 0;
         if self.config.no_op_on_election {
             self.append_as_leader(EntryKind::NoOp, Bytes::new());
+        }
+    }
+
+    /// Handles `TimeoutNow`, with which the leader asks this peer to campaign. The message is sent
+    /// only once, so if committed membership changes are still unapplied, the election is deferred
+    /// instead of dropped.
+    pub(crate) fn handle_timeout_now(&mut self) {
+        self.campaigns_once_applied = self.has_unapplied_membership();
+        if !self.campaigns_once_applied {
+            self.campaign(RoleReason::LeaderTransfer);
+        }
+    }
+
+    /// Starts an election that was deferred until a membership change or snapshot was applied.
+    pub(crate) fn maybe_resume_campaign(&mut self) {
+        if self.campaigns_once_applied && !self.has_unapplied_membership() {
+            self.campaigns_once_applied = false;
+            self.campaign(RoleReason::LeaderTransfer);
+        }
+    }
+
+    /// Whether this peer must withhold its vote because a leader's lease may still be valid. If so,
+    /// the peer must not campaign either.
+    fn is_bound_by_lease(&self, transfer: bool) -> bool {
+        let check = VoteLeaseCheck { check_quorum: false, ..self.build_vote_lease_check(transfer) };
+        (self.rules.in_lease)(&check)
+    }
+
+    /// Whether this peer has a committed membership change or a snapshot that it has not applied
+    /// yet.
+    fn has_unapplied_membership(&self) -> bool {
+        self.has_unapplied_snapshot() || self.has_unapplied_conf_change()
+    }
+
+    fn has_unapplied_snapshot(&self) -> bool {
+        self.applied < self.log.truncated().index
+    }
+
+    fn has_unapplied_conf_change(&self) -> bool {
+        self.has_conf_change_in(self.applied.next(), self.hard_state.commit)
+    }
+
+    fn has_conf_change_in(&self, from: LogIndex, to: LogIndex) -> bool {
+        from <= to && self.log.entries(from, to).any(|entry| entry.kind == EntryKind::ConfChange)
+    }
+
+    /// Asks the other voters whether they would vote for this peer in the next term, without
+    /// changing the current term. The peer's own pre-vote counts immediately, because pre-votes are
+    /// not binding.
+    fn become_pre_candidate(&mut self, reason: RoleReason) {
+        self.enter_candidate_role(Role::PreCandidate, reason);
+        let term = self.term().next();
+        let last = self.log.last();
+        let commit = self.commit_position();
+        for to in self.other_voters() {
+            self.send_with_term(term, to, MessageBody::PreVote { last, commit }, false);
+        }
+        self.count_vote(self.id, true);
+    }
+
+    fn other_voters(&self) -> Vec<PeerId> {
+        let mut voters = self.membership.voters();
+        voters.retain(|&voter| voter != self.id);
+        voters
+    }
+
+    /// Responds to a pre-vote request for `term`. A granted pre-vote carries that term, so the
+    /// candidate can match the response to its request.
+    pub(crate) fn handle_pre_vote(&mut self, candidate: PeerId, term: Term, last: LogPosition) {
+        let verdict = (self.rules.decide_pre_vote)(&PreVoteRequest {
+            term,
+            own_term: self.term(),
+            vote: self.vote_rule_input(candidate, last),
+        });
+        let granted = verdict == VoteVerdict::Granted;
+        self.report_vote(candidate, term, last, verdict, true);
+        let response_term = if granted { term } else { self.term().max(term.prev()) };
+        let commit = self.commit_position();
+        let response = MessageBody::PreVoteResponse { granted, commit };
+        self.send_with_term(response_term, candidate, response, false);
+    }
+
+    pub(crate) fn handle_pre_vote_response(&mut self, voter: PeerId, term: Term, granted: bool) {
+        let is_current = !granted || term == self.term().next();
+        if self.role == Role::PreCandidate && is_current {
+            self.count_vote(voter, granted);
+        }
+    }
+
+    pub(crate) fn report_vote(
+        &mut self,
+        candidate: PeerId,
+        term: Term,
+        candidate_last: LogPosition,
+        verdict: VoteVerdict,
+        pre_vote: bool,
+    ) {
+        self.report_fact(|peer| RaftFact::VoteDecided {
+            candidate,
+            term,
+            verdict,
+            candidate_last,
+            own_last: peer.log.last(),
+            pre_vote,
+        });
+    }
+
+    fn vote_rule_input(&self, candidate: PeerId, last: LogPosition) -> VoteRequest {
+        VoteRequest {
+            candidate,
+            candidate_last: last,
+            vote: self.hard_state.vote,
+            leader: self.leader,
+            own_last: self.log.last(),
+        }
+    }
+
+    /// Handles a vote from an earlier term, which is counted only if a bug is injected (see
+    /// [`is_vote_current`](crate::rules::is_vote_current)).
+    pub(crate) fn count_stale_vote(&mut self, message: &Message) {
+        if let MessageBody::RequestVoteResponse { granted: true, .. } = message.body
+            && (self.rules.is_vote_current)(message.term, self.term())
+            && matches!(self.role, Role::Candidate | Role::Follower)
+        {
+            self.count_vote(message.from, true);
+        }
+    }
+
+    /// Steps down if no quorum has responded since the last check.
+    pub(crate) fn check_quorum_or_step_down(&mut self) {
+        self.assert_leader("check its quorum");
+        let active: Vec<PeerId> = self
+            .followers
+            .iter_mut()
+            .filter_map(|follower| follower.take_recently_active().then_some(follower.id()))
+            .collect();
+        let vote_result =
+            self.vote_result(|voter| Some(voter == self.id || active.contains(&voter)));
+        if !(self.rules.passes_quorum_check)(vote_result) {
+            self.become_follower(self.term(), None, RoleReason::QuorumLost);
         }
     }
 

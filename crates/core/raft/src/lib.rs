@@ -10,8 +10,8 @@
 //! as pure functions, [`log`] stores entries, [`quorum`] computes majorities, and [`progress`]
 //! tracks replication to each follower. `docs/internals/raft.md` lists all modules.
 //!
-//! Create a peer with [`RawNode::new`]. To trace its decisions or to replace its rules, see
-//! [`instrumentation`].
+//! A peer also emits *facts*: records of a state change and its cause, such as "became leader". The
+//! page draws them, and the invariant checker reads them.
 //!
 //! # Tutorial
 //!
@@ -132,12 +132,11 @@
 
 #![deny(clippy::float_arithmetic)]
 
+// Only for tests in a browser: makes every `#[test]` a `#[wasm_bindgen_test]`, whose expansion
+// needs this crate name.
 #[cfg(all(test, target_arch = "wasm32"))]
 #[macro_use(test)]
 extern crate wasm_test as wasm_bindgen_test;
-
-#[macro_use]
-pub mod rules;
 
 mod assertions;
 mod bug;
@@ -146,7 +145,6 @@ mod check;
 mod config;
 mod election;
 mod error;
-pub mod instrumentation;
 pub mod log;
 mod membership;
 mod node;
@@ -155,6 +153,7 @@ pub mod progress;
 pub mod quorum;
 mod read;
 mod replication;
+pub mod rules;
 mod snapshot;
 mod timer;
 mod transfer;
@@ -167,7 +166,6 @@ pub use crate::error::{
     CompactError, ConfChangeError, ConfigError, ProposeError, ReadError, SnapshotError, StepError,
     TransferError,
 };
-pub use crate::instrumentation::{Instrumentation, Instrumented, Uninstrumented};
 pub use crate::node::{RawNode, Ready};
 pub use crate::read::ReadState;
 pub use crate::rules::{CORRECT, Rules};

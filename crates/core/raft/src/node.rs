@@ -10,18 +10,17 @@ use types::raft::{
 };
 
 use crate::Bug;
-use crate::config::{Config, Restored};
+use crate::config::{Config, Limits, Restored};
 use crate::error::{
     CompactError, ConfChangeError, ConfigError, ProposeError, ReadError, SnapshotError, StepError,
     TransferError,
 };
-use crate::instrumentation::{Instrumentation, Instrumented, Uninstrumented};
 use crate::log::Log;
 use crate::peer::Peer;
 use crate::progress::Progress;
 use crate::quorum::EntryQuorum;
 use crate::read::ReadState;
-use crate::rules::Rules;
+use crate::rules::{CORRECT, Rules};
 use crate::timer::Timer;
 
 /// A batch of work for the host, which must do the following in order:
@@ -60,8 +59,7 @@ pub struct Ready {
     /// Committed entries to apply, in order. Each entry is returned once and is already persisted
     /// locally. The total size is limited by [`crate::Limits::committed_bytes`].
     pub committed: Entries,
-    /// Trace events for the state changes since the last Ready. Empty unless
-    /// [`Instrumentation::is_tracing`] returns `true`.
+    /// The state changes since the last Ready. Empty unless [`Config::trace`] is set.
     pub facts: Vec<RaftFact>,
     must_persist: bool,
 }
@@ -78,12 +76,11 @@ impl Ready {
 
 /// One peer of a Raft group.
 ///
-/// The serialized form (postcard) captures all state except facts and the [`Instrumentation`], so
-/// two peers that serialize to the same bytes behave identically.
+/// The serialized form (postcard) captures all state except facts, so two peers with the same
+/// rules that serialize to the same bytes behave identically.
 #[derive(Debug, Clone, Serialize)]
-#[serde(bound = "")]
-pub struct RawNode<O: Instrumentation = Uninstrumented> {
-    peer: Peer<O>,
+pub struct RawNode {
+    peer: Peer,
     /// The hard state most recently returned in a Ready.
     last_hard_state: HardState,
     /// The sequence number of the last Ready.
@@ -91,40 +88,14 @@ pub struct RawNode<O: Instrumentation = Uninstrumented> {
 }
 
 impl RawNode {
-    /// Creates a peer that uses the correct rules and emits no facts.
-    ///
-    /// # Errors
-    ///
-    /// See [`RawNode::with_instrumentation`].
-    pub fn new(config: Config, restored: Restored) -> Result<Self, ConfigError> {
-        Self::with_instrumentation(config, restored, Uninstrumented)
-    }
-}
-
-impl RawNode<Instrumented> {
-    /// Replaces the Raft rules of a running peer, for example to inject a bug. Decisions that the
-    /// peer has already made are not affected.
-    pub fn set_rules(&mut self, rules: &'static Rules) {
-        self.peer.set_rules(rules);
-    }
-}
-
-impl<O: Instrumentation> RawNode<O> {
     /// Creates a peer as a follower with no known leader. Its first Ready returns the committed
     /// entries that have not been applied yet.
     ///
     /// # Errors
     ///
     /// Returns [`ConfigError`] if `config` or `restored` is invalid.
-    pub fn with_instrumentation(
-        config: Config,
-        restored: Restored,
-        instrumentation: O,
-    ) -> Result<Self, ConfigError> {
-        config.validate()?;
-        restored.validate()?;
-        let last_hard_state = restored.hard_state;
-        Ok(Self { peer: Peer::new(config, restored, instrumentation)?, last_hard_state, number: 0 })
+    pub fn new(config: Config, restored: Restored) -> Result<Self, ConfigError> {
+        Self::with_rules(config, restored, &CORRECT)
     }
 
     /// Advances the logical clock by `ticks`. An expired timer fires once and restarts from zero,
@@ -132,6 +103,119 @@ impl<O: Instrumentation> RawNode<O> {
     /// heartbeats.
     pub fn advance_ticks(&mut self, ticks: u32) {
         self.peer.advance_ticks(ticks);
+    }
+
+    /// Handles a message (paper, figure 2). Late and duplicate messages are not errors.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`StepError`] if the message is invalid. The peer's state is unchanged in that case.
+    pub fn step(&mut self, message: Message) -> Result<(), StepError> {
+        self.peer.step(message)
+    }
+
+    /// Appends a command to the leader's log (paper, section 5.3). The command is committed if a
+    /// committed entry has the returned position. It is lost if a committed entry has the same
+    /// index but another term.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`ProposeError`] if this peer cannot accept the proposal. The log is unchanged in
+    /// that case.
+    pub fn propose(&mut self, data: Bytes) -> Result<LogPosition, ProposeError> {
+        self.peer.propose(data)
+    }
+
+    /// Returns all pending work. The host may take the next Ready before this one is persisted.
+    pub fn ready(&mut self) -> Option<Ready> {
+        let mut ready = Ready::default();
+        self.ready_into(&mut ready).then_some(ready)
+    }
+
+    /// Like [`RawNode::ready`], but reuses the buffers of `ready`. Returns `false` and leaves
+    /// `ready` unchanged if there is no work.
+    pub fn ready_into(&mut self, ready: &mut Ready) -> bool {
+        if !self.has_ready() {
+            return false;
+        }
+        let peer = &mut self.peer;
+        if peer.reads.needs_heartbeat_round() {
+            peer.send_heartbeat_round();
+        }
+        peer.send_appends();
+        peer.assert_indexes_ordered();
+        peer.assert_hard_state_follows(&self.last_hard_state);
+        self.number += 1;
+        ready.number = self.number;
+        ready.snapshot = peer.snapshot.take();
+        ready.entries = peer.log.take_unwritten();
+        let current = peer.hard_state;
+        ready.must_persist = ready.snapshot.is_some()
+            || !ready.entries.is_empty()
+            || current.term != self.last_hard_state.term
+            || current.vote != self.last_hard_state.vote;
+        move_into(&mut peer.outbox, &mut ready.messages);
+        ready.messages_after_persist.clear();
+        if ready.must_persist {
+            let last = peer.log.last_index();
+            peer.writes.push_pending(self.number, current, last);
+        } else if peer.writes.is_empty() {
+            ready.messages.append(&mut peer.after_persist);
+        }
+        move_into(&mut peer.after_persist, &mut ready.messages_after_persist);
+        ready.hard_state = (current != self.last_hard_state).then_some(current);
+        self.last_hard_state = current;
+        move_into(&mut peer.snapshots_wanted, &mut ready.snapshots_wanted);
+        peer.reads.take_confirmed(&mut ready.reads);
+        move_into(&mut peer.facts, &mut ready.facts);
+        ready.committed = self.take_committed();
+        true
+    }
+
+    /// Notifies the peer that Ready `number` and all earlier ones are persisted.
+    ///
+    /// # Panics
+    ///
+    /// Panics if Ready `number` has not been returned yet.
+    pub fn persisted(&mut self, number: u64) {
+        assert!(
+            number <= self.number,
+            "Ready {number} cannot be durable; the last one returned is {}",
+            self.number
+        );
+        self.peer.on_persisted(number);
+    }
+
+    /// Notifies the peer that all entries up to `to` are applied.
+    ///
+    /// # Panics
+    ///
+    /// Panics if the entry at `to` has not been returned for applying yet.
+    pub fn applied(&mut self, to: LogIndex) {
+        assert!(
+            to <= self.peer.applying,
+            "{to} cannot be applied; the last entry returned is {}",
+            self.peer.applying
+        );
+        self.peer.applied = self.peer.applied.max(to);
+        self.peer.maybe_leave_joint();
+        self.peer.maybe_resume_campaign();
+    }
+
+    /// Like [`RawNode::new`], but the peer follows `rules`, which may contain an injected bug.
+    ///
+    /// # Errors
+    ///
+    /// See [`RawNode::new`].
+    pub fn with_rules(
+        config: Config,
+        restored: Restored,
+        rules: &'static Rules,
+    ) -> Result<Self, ConfigError> {
+        config.validate()?;
+        restored.validate()?;
+        let last_hard_state = restored.hard_state;
+        Ok(Self { peer: Peer::new(config, restored, rules)?, last_hard_state, number: 0 })
     }
 
     /// Changes the timeouts of a running peer. If the minimum election timeout changes, the timeout
@@ -149,6 +233,12 @@ impl<O: Instrumentation> RawNode<O> {
         self.peer.set_timing(election_ticks, heartbeat_ticks)
     }
 
+    /// Replaces the Raft rules of a running peer, for example to inject a bug. Decisions that the
+    /// peer has already made are not affected.
+    pub fn set_rules(&mut self, rules: &'static Rules) {
+        self.peer.set_rules(rules);
+    }
+
     /// Sets the peer's clock, in microseconds. The clock never moves backward: an earlier time is
     /// ignored. Used only for leases.
     pub fn set_clock(&mut self, now_us: u64) {
@@ -162,15 +252,6 @@ impl<O: Instrumentation> RawNode<O> {
         self.peer.timer.ticks_to_deadline(self.peer.timer_mode())
     }
 
-    /// Handles a message (paper, figure 2). Late and duplicate messages are not errors.
-    ///
-    /// # Errors
-    ///
-    /// Returns [`StepError`] if the message is invalid. The peer's state is unchanged in that case.
-    pub fn step(&mut self, message: Message) -> Result<(), StepError> {
-        self.peer.step(message)
-    }
-
     /// Whether `message` is a snapshot that would replace the log and the state machine. A host
     /// that transfers snapshot data separately must fetch it before calling [`RawNode::step`] if
     /// this returns `true`. Otherwise the data is not needed.
@@ -180,18 +261,6 @@ impl<O: Instrumentation> RawNode<O> {
     /// See [`RawNode::step`].
     pub fn would_restore_snapshot(&self, message: &Message) -> Result<bool, StepError> {
         self.peer.would_restore_snapshot(message)
-    }
-
-    /// Appends a command to the leader's log (paper, section 5.3). The command is committed if a
-    /// committed entry has the returned position. It is lost if a committed entry has the same
-    /// index but another term.
-    ///
-    /// # Errors
-    ///
-    /// Returns [`ProposeError`] if this peer cannot accept the proposal. The log is unchanged in
-    /// that case.
-    pub fn propose(&mut self, data: Bytes) -> Result<LogPosition, ProposeError> {
-        self.peer.propose(data)
     }
 
     /// Appends a no-op entry if the leader has no entry from its current term yet. Entries from
@@ -342,59 +411,10 @@ impl<O: Instrumentation> RawNode<O> {
             || self.max_apply_index() > peer.applying
     }
 
-    /// Returns all pending work. The host may take the next Ready before this one is persisted.
-    pub fn ready(&mut self) -> Option<Ready> {
-        let mut ready = Ready::default();
-        self.ready_into(&mut ready).then_some(ready)
-    }
-
-    /// Like [`RawNode::ready`], but reuses the buffers of `ready`. Returns `false` and leaves
-    /// `ready` unchanged if there is no work.
-    pub fn ready_into(&mut self, ready: &mut Ready) -> bool {
-        if !self.has_ready() {
-            return false;
-        }
-        let peer = &mut self.peer;
-        if peer.reads.needs_heartbeat_round() {
-            peer.send_heartbeat_round();
-        }
-        peer.send_appends();
-        peer.assert_indexes_ordered();
-        peer.assert_hard_state_follows(&self.last_hard_state);
-        self.number += 1;
-        ready.number = self.number;
-        ready.snapshot = peer.snapshot.take();
-        ready.entries = peer.log.take_unwritten();
-        let current = peer.hard_state;
-        ready.must_persist = ready.snapshot.is_some()
-            || !ready.entries.is_empty()
-            || current.term != self.last_hard_state.term
-            || current.vote != self.last_hard_state.vote;
-        move_into(&mut peer.outbox, &mut ready.messages);
-        ready.messages_after_persist.clear();
-        if ready.must_persist {
-            let last = peer.log.last_index();
-            peer.writes.push_pending(self.number, current, last);
-        } else if peer.writes.is_empty() {
-            ready.messages.append(&mut peer.after_persist);
-        }
-        move_into(&mut peer.after_persist, &mut ready.messages_after_persist);
-        ready.hard_state = (current != self.last_hard_state).then_some(current);
-        self.last_hard_state = current;
-        move_into(&mut peer.snapshots_wanted, &mut ready.snapshots_wanted);
-        peer.reads.take_confirmed(&mut ready.reads);
-        move_into(&mut peer.facts, &mut ready.facts);
-        ready.committed = self.take_committed();
-        true
-    }
-
     fn max_apply_index(&self) -> LogIndex {
         let log = &self.peer.log;
-        rule!(
-            self.peer.instrumentation,
-            max_apply_index(self.peer.hard_state.commit, log.persisted())
-        )
-        .min(log.last_index())
+        (self.peer.rules.max_apply_index)(self.peer.hard_state.commit, log.persisted())
+            .min(log.last_index())
     }
 
     fn take_committed(&mut self) -> Entries {
@@ -412,41 +432,11 @@ impl<O: Instrumentation> RawNode<O> {
         if let Some(last) = committed.last() {
             // A Ready is limited in size, so the commit index may be higher.
             self.peer.applying = last.index;
-            if self.peer.instrumentation.injects(Bug::CommittedEntriesSkipped) {
+            if self.peer.rules.injects(Bug::CommittedEntriesSkipped) {
                 self.peer.applying = self.peer.hard_state.commit;
             }
         }
         committed
-    }
-
-    /// Notifies the peer that Ready `number` and all earlier ones are persisted.
-    ///
-    /// # Panics
-    ///
-    /// Panics if Ready `number` has not been returned yet.
-    pub fn persisted(&mut self, number: u64) {
-        assert!(
-            number <= self.number,
-            "Ready {number} cannot be durable; the last one returned is {}",
-            self.number
-        );
-        self.peer.on_persisted(number);
-    }
-
-    /// Notifies the peer that all entries up to `to` are applied.
-    ///
-    /// # Panics
-    ///
-    /// Panics if the entry at `to` has not been returned for applying yet.
-    pub fn applied(&mut self, to: LogIndex) {
-        assert!(
-            to <= self.peer.applying,
-            "{to} cannot be applied; the last entry returned is {}",
-            self.peer.applying
-        );
-        self.peer.applied = self.peer.applied.max(to);
-        self.peer.maybe_leave_joint();
-        self.peer.maybe_resume_campaign();
     }
 
     #[must_use]
@@ -542,7 +532,7 @@ impl<O: Instrumentation> RawNode<O> {
 
     /// The in-memory log, including entries that are not persisted yet.
     #[must_use]
-    pub fn log(&self) -> &Log<O> {
+    pub fn log(&self) -> &Log {
         &self.peer.log
     }
 
@@ -568,6 +558,12 @@ impl<O: Instrumentation> RawNode<O> {
     /// leader. The leader's own match index is [`Log::persisted`].
     pub fn progress(&self) -> impl ExactSizeIterator<Item = &Progress> {
         self.peer.followers.iter()
+    }
+
+    /// The limits that this peer was configured with.
+    #[must_use]
+    pub fn limits(&self) -> &Limits {
+        &self.peer.config.limits
     }
 
     /// The votes that a candidate has received, sorted by voter.

@@ -11,7 +11,6 @@ use crate::Bug;
 use crate::check::is_leader_message;
 use crate::config::{Config, Restored, check_timing};
 use crate::error::{ConfigError, StepError};
-use crate::instrumentation::{Instrumentation, Instrumented};
 use crate::log::Log;
 use crate::membership::{Membership, VoterSets};
 use crate::progress::Progress;
@@ -24,8 +23,7 @@ use crate::writes::Writes;
 /// One peer of a Raft group. Holds the state from figure 2 of the Raft paper, plus timers and
 /// pending disk writes.
 #[derive(Debug, Clone, Serialize)]
-#[serde(bound = "")]
-pub(crate) struct Peer<O: Instrumentation> {
+pub(crate) struct Peer {
     pub(crate) id: PeerId,
     pub(crate) config: Config,
     pub(crate) membership: Membership,
@@ -52,7 +50,7 @@ pub(crate) struct Peer<O: Instrumentation> {
     /// Total bytes of uncommitted proposals. May be an overestimate, and is recomputed when it
     /// reaches the limit.
     pub(crate) uncommitted_bytes: usize,
-    pub(crate) log: Log<O>,
+    pub(crate) log: Log,
     /// A received snapshot that has not yet been passed to the host for writing.
     pub(crate) snapshot: Option<Box<Snapshot>>,
     /// The number of ticks for which the leader's persisted index has lagged behind the commit
@@ -77,7 +75,7 @@ pub(crate) struct Peer<O: Instrumentation> {
     #[serde(skip)]
     pub(crate) facts: Vec<RaftFact>,
     #[serde(skip)]
-    pub(crate) instrumentation: O,
+    pub(crate) rules: &'static Rules,
     /// Whether the peer ran with an injected bug before its rules were last replaced.
     #[serde(skip)]
     pub(crate) had_injected_bug: bool,
@@ -86,28 +84,17 @@ pub(crate) struct Peer<O: Instrumentation> {
     pub(crate) scratch: Vec<LogIndex>,
 }
 
-impl Peer<Instrumented> {
-    pub(crate) fn set_rules(&mut self, rules: &'static Rules) {
-        self.had_injected_bug = !self.is_bug_free();
-        self.instrumentation.rules = rules;
-    }
-}
-
-impl<O: Instrumentation> Peer<O> {
+impl Peer {
     pub(crate) fn new(
         mut config: Config,
         restored: Restored,
-        instrumentation: O,
+        rules: &'static Rules,
     ) -> Result<Self, ConfigError> {
         let voters = std::mem::take(&mut config.voters);
-        let conf_state = rule!(instrumentation, membership_at_startup(restored.conf_state, voters));
+        let conf_state = (rules.membership_at_startup)(restored.conf_state, voters);
         let membership = Membership::new(conf_state)?;
-        let log = Log::new(
-            restored.truncated,
-            restored.truncated_hash,
-            restored.entries,
-            instrumentation,
-        );
+        let log =
+            Log::new(restored.truncated, restored.truncated_hash, restored.entries, config.trace);
         let mut peer = Self {
             id: config.id,
             voter_sets: VoterSets::default(),
@@ -136,7 +123,7 @@ impl<O: Instrumentation> Peer<O> {
             outbox: Vec::new(),
             after_persist: Vec::new(),
             facts: Vec::new(),
-            instrumentation,
+            rules,
             had_injected_bug: false,
             scratch: Vec::new(),
             config,
@@ -159,7 +146,7 @@ impl<O: Instrumentation> Peer<O> {
 
     /// Records the trace event that `fact` builds. If tracing is disabled, `fact` is not called.
     pub(crate) fn report_fact(&mut self, fact: impl FnOnce(&Self) -> RaftFact) {
-        if self.instrumentation.is_tracing() {
+        if self.config.trace {
             let fact = fact(self);
             self.facts.push(fact);
         }
@@ -209,6 +196,11 @@ impl<O: Instrumentation> Peer<O> {
         self.config.heartbeat_ticks = heartbeat;
         self.timer.set_timing(election, heartbeat);
         Ok(())
+    }
+
+    pub(crate) fn set_rules(&mut self, rules: &'static Rules) {
+        self.had_injected_bug = !self.is_bug_free();
+        self.rules = rules;
     }
 
     pub(crate) fn is_leader(&self) -> bool {
@@ -261,7 +253,7 @@ impl<O: Instrumentation> Peer<O> {
             self.check_quorum_or_step_down();
         }
         // A transfer blocks proposals, so it must end (thesis, section 3.10).
-        if fired.election && !self.instrumentation.injects(Bug::TransferNeverAborted) {
+        if fired.election && !self.rules.injects(Bug::TransferNeverAborted) {
             self.end_transfer(TransferEnd::TimedOut);
         }
         if fired.heartbeat && self.is_leader() {
@@ -297,15 +289,12 @@ impl<O: Instrumentation> Peer<O> {
         let from = self.id;
         assert!(to != from && to != PeerId::ZERO, "{} cannot send to {to}", self.id);
         let message = Message { from, to, term, body };
-        match rule!(
-            self.instrumentation,
-            decide_message_release(&PersistCheck {
-                kind,
-                accepts,
-                current: self.hard_state,
-                durable: self.durable,
-            })
-        ) {
+        match (self.rules.decide_message_release)(&PersistCheck {
+            kind,
+            accepts,
+            current: self.hard_state,
+            durable: self.durable,
+        }) {
             Release::Immediate => self.outbox.push(message),
             Release::AfterPersist => self.after_persist.push(message),
         }
@@ -401,8 +390,7 @@ impl<O: Instrumentation> Peer<O> {
             // rules apply.
             return false;
         }
-        let in_lease =
-            rule!(self.instrumentation, in_lease(&self.build_vote_lease_check(transfer)));
+        let in_lease = (self.rules.in_lease)(&self.build_vote_lease_check(transfer));
         if in_lease {
             let leader = self.leader;
             let verdict = VoteVerdict::LeaderActive { leader };
@@ -451,7 +439,7 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     fn respond_to_stale_message(&mut self, message: &Message) {
-        if !rule!(self.instrumentation, should_respond_to_stale_message(message.body.kind())) {
+        if !(self.rules.should_respond_to_stale_message)(message.body.kind()) {
             return;
         }
         let Message { from, term, .. } = *message;
@@ -492,8 +480,7 @@ impl<O: Instrumentation> Peer<O> {
     pub(crate) fn enter_term(&mut self, term: Term) {
         let from = self.hard_state.term;
         assert!(term >= from, "{} cannot go back from {from} to {term}", self.id);
-        self.hard_state.vote =
-            rule!(self.instrumentation, vote_after_entering_term(self.hard_state, term));
+        self.hard_state.vote = (self.rules.vote_after_entering_term)(self.hard_state, term);
         if term > from {
             self.hard_state.term = term;
             self.campaigns_once_applied = false;
@@ -525,7 +512,7 @@ impl<O: Instrumentation> Peer<O> {
         }
         self.role = Role::Follower;
         self.leader = leader;
-        if term == old_term || !rule!(self.instrumentation, is_vote_current(old_term, term)) {
+        if term == old_term || !(self.rules.is_vote_current)(old_term, term) {
             self.votes.clear();
         }
         self.followers.clear();
@@ -551,7 +538,7 @@ impl<O: Instrumentation> Peer<O> {
                 self.hard_state.term
             );
             self.durable = write.hard_state;
-            to = to.max(rule!(self.instrumentation, durable_index(write.written, write.intact)));
+            to = to.max((self.rules.durable_index)(write.written, write.intact));
         }
         let advanced = self.log.mark_persisted(to);
         if advanced {

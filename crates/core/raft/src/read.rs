@@ -9,7 +9,6 @@ use types::raft::{LogIndex, MessageBody, RaftFact, ReadEvidence, ReadId};
 
 use crate::config::Lease;
 use crate::error::ReadError;
-use crate::instrumentation::Instrumentation;
 use crate::peer::Peer;
 use crate::rules::LeaseCheck;
 
@@ -112,7 +111,7 @@ impl Reads {
     }
 }
 
-impl<O: Instrumentation> Peer<O> {
+impl Peer {
     /// Starts a read requested by the host.
     pub(crate) fn read_index(&mut self, id: ReadId) -> Result<(), ReadError> {
         if self.is_leader() {
@@ -135,7 +134,7 @@ impl<O: Instrumentation> Peer<O> {
             return Err(ReadError::TooMany { limit });
         }
         self.report_fact(|peer| RaftFact::ReadAsked { from, id, commit: peer.hard_state.commit });
-        if rule!(self.instrumentation, may_serve_reads(self.commit_term(), self.term())) {
+        if (self.rules.may_serve_reads)(self.commit_term(), self.term()) {
             self.confirm_or_queue_read(from, id);
         } else {
             self.reads.deferred.push(DeferredRead { from, id });
@@ -146,7 +145,7 @@ impl<O: Instrumentation> Peer<O> {
     /// Starts the reads that were deferred until an entry was committed in the current term.
     pub(crate) fn start_deferred_reads(&mut self) {
         if !self.reads.deferred.is_empty()
-            && rule!(self.instrumentation, may_serve_reads(self.commit_term(), self.term()))
+            && (self.rules.may_serve_reads)(self.commit_term(), self.term())
         {
             for DeferredRead { from, id } in std::mem::take(&mut self.reads.deferred) {
                 self.confirm_or_queue_read(from, id);
@@ -163,14 +162,14 @@ impl<O: Instrumentation> Peer<O> {
             margin_us: self.config.lease.map_or(0, |lease| lease.refusal_us - lease.duration_us),
             is_given_up: self.reads.is_lease_released,
         };
-        if self.config.lease.is_some() && rule!(self.instrumentation, holds_lease(&check)) {
+        if self.config.lease.is_some() && (self.rules.holds_lease)(&check) {
             let evidence = ReadEvidence::Lease {
                 now_us: check.now_us,
                 until_us: check.until_us.unwrap_or_default(),
             };
             self.confirm_read(from, id, index, |_| evidence);
         } else {
-            let round = rule!(self.instrumentation, required_read_round(self.reads.round));
+            let round = (self.rules.required_read_round)(self.reads.round);
             if self.is_bug_free()
                 && let Some(newest) = self.reads.waiting.back()
             {

@@ -9,11 +9,9 @@ use types::{
     },
 };
 
-use crate::Bug;
 use crate::{
     StepError,
     error::ProposeError,
-    instrumentation::Instrumentation,
     membership::VoterSets,
     peer::Peer,
     progress::{ExpectedIndexes, Progress, ProgressState},
@@ -32,25 +30,7 @@ const MAX_PROBE_BYTES: usize = 4 << 10;
 /// the first probe may still be in flight when a heartbeat response triggers the retransmission.
 const MAX_RETRANSMITTED_PROBE_BYTES: usize = 256;
 
-impl<O: Instrumentation> Peer<O> {
-    /// Returns an error if this peer cannot currently accept proposals.
-    pub(crate) fn check_accepts_proposals(&self) -> Result<(), ProposeError> {
-        if !self.is_leader() {
-            let leader = self.leader;
-            return Err(ProposeError::NotLeader { leader });
-        }
-        if !self.membership.contains(self.id) {
-            return Err(ProposeError::Removed);
-        }
-        let transferee = self.transfer.map(|transfer| transfer.to);
-        match transferee {
-            Some(to) if !rule!(self.instrumentation, may_propose(transferee)) => {
-                Err(ProposeError::Transferring { to })
-            }
-            _ => Ok(()),
-        }
-    }
-
+impl Peer {
     /// Appends a command, unless the limit for uncommitted bytes is reached.
     pub(crate) fn propose(&mut self, data: Bytes) -> Result<LogPosition, ProposeError> {
         self.check_accepts_proposals()?;
@@ -68,22 +48,6 @@ impl<O: Instrumentation> Peer<O> {
         Ok(self.append_as_leader(EntryKind::Normal, data))
     }
 
-    /// Appends a no-op entry if the log has no entry from the current term.
-    pub(crate) fn propose_no_op(&mut self) -> Result<(), ProposeError> {
-        self.check_accepts_proposals()?;
-        if self.log.last().term < self.hard_state.term {
-            self.append_as_leader(EntryKind::NoOp, Bytes::new());
-        }
-        Ok(())
-    }
-
-    fn count_uncommitted_bytes(&self) -> usize {
-        self.log
-            .entries(self.hard_state.commit.next(), self.log.last_index())
-            .map(|entry| entry.data.len())
-            .fold(0, usize::saturating_add)
-    }
-
     /// Appends an entry in the current term and schedules its replication.
     pub(crate) fn append_as_leader(&mut self, kind: EntryKind, data: Bytes) -> LogPosition {
         self.assert_leader("append an entry");
@@ -93,12 +57,6 @@ impl<O: Instrumentation> Peer<O> {
         position
     }
 
-    pub(crate) fn request_appends(&mut self) {
-        for follower in &mut self.followers {
-            follower.request_append();
-        }
-    }
-
     /// Sends all requested appends that flow control allows.
     pub(crate) fn send_appends(&mut self) {
         self.log.seal_tail();
@@ -106,18 +64,6 @@ impl<O: Instrumentation> Peer<O> {
             while self.followers[at].is_append_due(&self.config.limits) {
                 let only_empty = self.followers[at].must_send_empty(&self.config.limits);
                 self.send_append(at, !only_empty);
-            }
-        }
-    }
-
-    /// A hook for bug injection that makes a deposed leader keep sending entries. With the correct
-    /// rules, it does nothing.
-    pub(crate) fn send_after_stepping_down(&mut self, leader_term: Term) {
-        if rule!(self.instrumentation, may_send_entries(leader_term, self.term())) {
-            for at in 0..self.followers.len() {
-                let follower = &self.followers[at];
-                self.followers[at] = self.new_progress(follower.id(), follower.matched().next());
-                self.send_append(at, true);
             }
         }
     }
@@ -158,6 +104,144 @@ impl<O: Instrumentation> Peer<O> {
         follower.on_append_sent(end, bytes);
         if follower.next() <= last && follower.may_send(limits) {
             follower.request_append();
+        }
+    }
+
+    /// Handles the response to an append or a snapshot.
+    pub(crate) fn handle_append_response(&mut self, from: PeerId, result: AppendResult) {
+        let Some(at) = self.find_follower_position(from) else {
+            return;
+        };
+        self.followers[at].mark_active();
+        match result {
+            AppendResult::Matched { index } => self.handle_append_ack(at, from, index),
+            AppendResult::Rejected { refused, hint } => {
+                self.handle_append_rejection(at, refused, hint);
+            }
+            AppendResult::Stale => {}
+        }
+    }
+
+    /// Handles an acknowledgment that the follower has persisted the log up to `index`.
+    fn handle_append_ack(&mut self, at: usize, from: PeerId, index: LogIndex) {
+        let last = self.log.last_index();
+        let truncated = self.log.truncated().index;
+        assert!(index <= last, "{from} acknowledges {index}, but the log ends at {last}");
+        let follower = &mut self.followers[at];
+        let advanced = follower.on_append_acked(index, truncated);
+        if follower.next() <= follower.limit_last_index(last) {
+            follower.request_append();
+        }
+        if advanced {
+            self.report_follower_progress(at);
+            if index > self.hard_state.commit {
+                self.advance_commit();
+            }
+            if self.transfer.is_some_and(|transfer| transfer.to == from) {
+                self.maybe_send_timeout_now();
+            }
+        }
+    }
+
+    /// Handles an append that the follower rejected because `prev` did not match its log.
+    fn handle_append_rejection(&mut self, at: usize, refused: LogIndex, hint: LogPosition) {
+        if !self.followers[at].is_rejection_current(refused) {
+            return;
+        }
+        let possible_match =
+            self.log.find_conflict_by_term(hint.index.min(refused.prev()), hint.term).index;
+        let next = (self.rules.next_index_after_rejection)(&Rejection {
+            matched: self.followers[at].matched(),
+            refused,
+            possible_match,
+        });
+        self.followers[at].probe_after_rejection(refused, next);
+        self.assert_progress_within_log(&self.followers[at]);
+        self.report_follower_progress(at);
+    }
+
+    /// Advances the commit index to the highest index replicated on a quorum, and notifies
+    /// followers.
+    pub(crate) fn advance_commit(&mut self) {
+        self.assert_leader("commit entries");
+        let own = self.log.persisted();
+        let reached = self.quorum_value(own, Progress::matched);
+        let verdict = (self.rules.decide_commit)(&CommitCheck {
+            reached,
+            reached_term: self.log.term(reached),
+            term: self.hard_state.term,
+            commit: self.hard_state.commit,
+        });
+        if let CommitVerdict::Advance { to } = verdict {
+            if self.is_bug_free() {
+                // Paper, section 5.4.2.
+                assert_eq!(self.log.term(to), Some(self.term()), "{} commits {to}", self.id);
+            }
+            self.hard_state.commit = to;
+            self.report_commit(|peer| {
+                let matched = peer.values_by_voter(own, Progress::matched);
+                let has_entry =
+                    |voter| matched.iter().any(|&(id, index)| id == voter && index >= to);
+                CommitEvidence::Quorum {
+                    joint: JointCount::new(peer.membership.state(), &has_entry),
+                    matched,
+                    term: peer.log.term(to).unwrap_or_default(),
+                }
+            });
+            self.request_appends();
+            self.start_deferred_reads();
+        }
+    }
+
+    /// Returns an error if this peer cannot currently accept proposals.
+    pub(crate) fn check_accepts_proposals(&self) -> Result<(), ProposeError> {
+        if !self.is_leader() {
+            let leader = self.leader;
+            return Err(ProposeError::NotLeader { leader });
+        }
+        if !self.membership.contains(self.id) {
+            return Err(ProposeError::Removed);
+        }
+        let transferee = self.transfer.map(|transfer| transfer.to);
+        match transferee {
+            Some(to) if !(self.rules.may_propose)(transferee) => {
+                Err(ProposeError::Transferring { to })
+            }
+            _ => Ok(()),
+        }
+    }
+
+    /// Appends a no-op entry if the log has no entry from the current term.
+    pub(crate) fn propose_no_op(&mut self) -> Result<(), ProposeError> {
+        self.check_accepts_proposals()?;
+        if self.log.last().term < self.hard_state.term {
+            self.append_as_leader(EntryKind::NoOp, Bytes::new());
+        }
+        Ok(())
+    }
+
+    fn count_uncommitted_bytes(&self) -> usize {
+        self.log
+            .entries(self.hard_state.commit.next(), self.log.last_index())
+            .map(|entry| entry.data.len())
+            .fold(0, usize::saturating_add)
+    }
+
+    pub(crate) fn request_appends(&mut self) {
+        for follower in &mut self.followers {
+            follower.request_append();
+        }
+    }
+
+    /// A hook for bug injection that makes a deposed leader keep sending entries. With the correct
+    /// rules, it does nothing.
+    pub(crate) fn send_after_stepping_down(&mut self, leader_term: Term) {
+        if (self.rules.may_send_entries)(leader_term, self.term()) {
+            for at in 0..self.followers.len() {
+                let follower = &self.followers[at];
+                self.followers[at] = self.new_progress(follower.id(), follower.matched().next());
+                self.send_append(at, true);
+            }
         }
     }
 
@@ -223,69 +307,10 @@ impl<O: Instrumentation> Peer<O> {
             follower.on_heartbeat_sent(self.hard_state.commit);
             let to = follower.id();
             let matched = follower.limit_commit_index(follower.matched());
-            let commit = rule!(
-                self.instrumentation,
-                heartbeat_commit_index(matched, self.hard_state.commit)
-            );
+            let commit = (self.rules.heartbeat_commit_index)(matched, self.hard_state.commit);
             self.send(to, MessageBody::Heartbeat { commit, round }, false);
         }
         self.confirm_reads_and_extend_lease();
-    }
-
-    /// Handles the response to an append or a snapshot.
-    pub(crate) fn handle_append_response(&mut self, from: PeerId, result: AppendResult) {
-        let Some(at) = self.find_follower_position(from) else {
-            return;
-        };
-        self.followers[at].mark_active();
-        match result {
-            AppendResult::Matched { index } => self.handle_append_ack(at, from, index),
-            AppendResult::Rejected { refused, hint } => {
-                self.handle_append_rejection(at, refused, hint);
-            }
-            AppendResult::Stale => {}
-        }
-    }
-
-    /// Handles an acknowledgment that the follower has persisted the log up to `index`.
-    fn handle_append_ack(&mut self, at: usize, from: PeerId, index: LogIndex) {
-        let last = self.log.last_index();
-        let truncated = self.log.truncated().index;
-        assert!(index <= last, "{from} acknowledges {index}, but the log ends at {last}");
-        let follower = &mut self.followers[at];
-        let advanced = follower.on_append_acked(index, truncated);
-        if follower.next() <= follower.limit_last_index(last) {
-            follower.request_append();
-        }
-        if advanced {
-            self.report_follower_progress(at);
-            if index > self.hard_state.commit {
-                self.advance_commit();
-            }
-            if self.transfer.is_some_and(|transfer| transfer.to == from) {
-                self.maybe_send_timeout_now();
-            }
-        }
-    }
-
-    /// Handles an append that the follower rejected because `prev` did not match its log.
-    fn handle_append_rejection(&mut self, at: usize, refused: LogIndex, hint: LogPosition) {
-        if !self.followers[at].is_rejection_current(refused) {
-            return;
-        }
-        let possible_match =
-            self.log.find_conflict_by_term(hint.index.min(refused.prev()), hint.term).index;
-        let next = rule!(
-            self.instrumentation,
-            next_index_after_rejection(&Rejection {
-                matched: self.followers[at].matched(),
-                refused,
-                possible_match,
-            })
-        );
-        self.followers[at].probe_after_rejection(refused, next);
-        self.assert_progress_within_log(&self.followers[at]);
-        self.report_follower_progress(at);
     }
 
     /// Handles a heartbeat response, and retransmits if the follower is missing data that was sent
@@ -307,15 +332,12 @@ impl<O: Instrumentation> Peer<O> {
         follower.mark_active();
         let ExpectedIndexes { last, commit } =
             follower.expected_follower_indexes(self.log.last_index(), self.hard_state.commit);
-        let needs_retransmission = rule!(
-            self.instrumentation,
-            needs_retransmission(&RepairCheck {
-                matched: follower.matched(),
-                last,
-                follower_commit,
-                commit,
-            })
-        );
+        let needs_retransmission = (self.rules.needs_retransmission)(&RepairCheck {
+            matched: follower.matched(),
+            last,
+            follower_commit,
+            commit,
+        });
         if follower.tick_retransmit_timer(needs_retransmission) {
             follower.on_heartbeat_response(&self.config.limits);
             if needs_retransmission {
@@ -333,45 +355,6 @@ impl<O: Instrumentation> Peer<O> {
         self.followers.binary_search_by_key(&id, Progress::id).ok()
     }
 
-    /// Advances the commit index to the highest index replicated on a quorum, and notifies
-    /// followers.
-    pub(crate) fn advance_commit(&mut self) {
-        self.assert_leader("commit entries");
-        let mut own = self.log.persisted();
-        if self.instrumentation.injects(Bug::OwnEntriesCountedBeforePersist) {
-            own = self.log.last_index();
-        }
-        let reached = self.quorum_value(own, Progress::matched);
-        let verdict = rule!(
-            self.instrumentation,
-            decide_commit(&CommitCheck {
-                reached,
-                reached_term: self.log.term(reached),
-                term: self.hard_state.term,
-                commit: self.hard_state.commit,
-            })
-        );
-        if let CommitVerdict::Advance { to } = verdict {
-            if self.is_bug_free() {
-                // Paper, section 5.4.2.
-                assert_eq!(self.log.term(to), Some(self.term()), "{} commits {to}", self.id);
-            }
-            self.hard_state.commit = to;
-            self.report_commit(|peer| {
-                let matched = peer.values_by_voter(own, Progress::matched);
-                let has_entry =
-                    |voter| matched.iter().any(|&(id, index)| id == voter && index >= to);
-                CommitEvidence::Quorum {
-                    joint: JointCount::new(peer.membership.state(), &has_entry),
-                    matched,
-                    term: peer.log.term(to).unwrap_or_default(),
-                }
-            });
-            self.request_appends();
-            self.start_deferred_reads();
-        }
-    }
-
     /// Returns the highest match index or heartbeat round that a quorum has reached. `own` is this
     /// peer's value, and `value` reads a follower's value from its progress.
     pub(crate) fn quorum_value(
@@ -384,7 +367,7 @@ impl<O: Instrumentation> Peer<O> {
             return incoming;
         }
         let outgoing = self.majority_value(own, |sets| sets.outgoing, &value);
-        rule!(self.instrumentation, joint_quorum_index(incoming, outgoing))
+        (self.rules.joint_quorum_index)(incoming, outgoing)
     }
 
     fn majority_value(
@@ -399,7 +382,7 @@ impl<O: Instrumentation> Peer<O> {
         }
         let followers = self.followers.iter().filter(|follower| is_member(follower.voter_sets));
         self.scratch.extend(followers.map(value));
-        rule!(self.instrumentation, quorum_index(&mut self.scratch))
+        (self.rules.quorum_index)(&mut self.scratch)
     }
 
     /// Returns the match index or heartbeat round of each voter, sorted by ID, for trace events.
@@ -427,7 +410,7 @@ impl<O: Instrumentation> Peer<O> {
 
 // Replication on a follower.
 
-impl<O: Instrumentation> Peer<O> {
+impl Peer {
     /// Handles an append from the leader, and responds with the match index or a rejection.
     pub(crate) fn handle_append(
         &mut self,
@@ -437,25 +420,18 @@ impl<O: Instrumentation> Peer<O> {
         leader_commit: LogIndex,
     ) -> Result<(), StepError> {
         self.on_leader_contact(from);
-        let verdict = rule!(
-            self.instrumentation,
-            check_log_consistency(&PrevCheck {
-                prev,
-                own_term: self.log.term(prev.index),
-                truncated: self.log.truncated().index,
-            })
-        );
+        let verdict = (self.rules.check_log_consistency)(&PrevCheck {
+            prev,
+            own_term: self.log.term(prev.index),
+            truncated: self.log.truncated().index,
+        });
         let result = match verdict {
             PrevVerdict::Matches => {
                 let end = prev.index.plus(entries.len() as u64);
                 self.append_received_entries(prev, end, entries);
                 self.update_follower_commit(leader_commit, end);
                 // Entries after `end` may differ from the leader's.
-                let mut index = end;
-                if self.instrumentation.injects(Bug::FollowerAcksLastIndex) {
-                    index = self.log.last_index();
-                }
-                AppendResult::Matched { index }
+                AppendResult::Matched { index: end }
             }
             PrevVerdict::Panic(message) => return Err(StepError::Panic { message }),
             PrevVerdict::Behind => AppendResult::Matched { index: self.hard_state.commit },
@@ -482,15 +458,12 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     fn append_received_entries(&mut self, prev: LogPosition, end: LogIndex, entries: Entries) {
-        let splice = rule!(
-            self.instrumentation,
-            decide_log_splice(&SpliceCheck {
-                first: prev.index.next(),
-                end,
-                conflict: self.log.first_conflict(&entries),
-                own_last: self.log.last_index(),
-            })
-        );
+        let splice = (self.rules.decide_log_splice)(&SpliceCheck {
+            first: prev.index.next(),
+            end,
+            conflict: self.log.first_conflict(&entries),
+            own_last: self.log.last_index(),
+        });
         let from = match splice {
             Splice::Keep => return,
             Splice::Append { from } => from,
@@ -518,7 +491,7 @@ impl<O: Instrumentation> Peer<O> {
 
     fn update_follower_commit(&mut self, leader_commit: LogIndex, end: LogIndex) {
         let last = self.log.last_index();
-        let to = rule!(self.instrumentation, follower_commit_index(leader_commit, end, last));
+        let to = (self.rules.follower_commit_index)(leader_commit, end, last);
         if to > self.hard_state.commit {
             if self.is_bug_free() {
                 assert!(to <= last, "{} commits {to}, but its log ends at {last}", self.id);

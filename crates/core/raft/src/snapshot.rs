@@ -9,14 +9,26 @@ use types::raft::{
 
 use crate::Bug;
 use crate::error::{CompactError, SnapshotError, StepError};
-use crate::instrumentation::Instrumentation;
 use crate::membership::Membership;
 use crate::peer::Peer;
 use crate::rules::{SnapshotCheck, SnapshotVerdict};
 
 // Sending snapshots, on the leader.
 
-impl<O: Instrumentation> Peer<O> {
+impl Peer {
+    pub(crate) fn compact(&mut self, to: LogIndex) -> Result<(), CompactError> {
+        let applied = self.applied.min(self.log.persisted());
+        if to > applied {
+            return Err(CompactError::NotApplied { to, applied });
+        }
+        if to > self.log.truncated().index {
+            self.log.compact(to);
+            let to = self.log.truncated();
+            self.report_fact(|_| RaftFact::Compacted { to });
+        }
+        Ok(())
+    }
+
     /// Requests a snapshot from the host for `self.followers[at]`, whose next entry has been
     /// compacted.
     pub(crate) fn request_snapshot(&mut self, at: usize) {
@@ -26,6 +38,33 @@ impl<O: Instrumentation> Peer<O> {
         if !self.snapshots_wanted.contains(&to) {
             self.snapshots_wanted.push(to);
         }
+    }
+
+    pub(crate) fn send_snapshot(
+        &mut self,
+        to: PeerId,
+        snapshot: Snapshot,
+    ) -> Result<(), SnapshotError> {
+        let at = self
+            .find_follower_position(to)
+            .filter(|&at| self.followers[at].is_awaiting_snapshot())
+            .ok_or(SnapshotError::NotWanted { to })?;
+        let last = snapshot.last;
+        let truncated = self.log.truncated();
+        if last.index < truncated.index {
+            return Err(SnapshotError::TooOld { last, truncated });
+        }
+        if last.index > self.applied || self.log.term(last.index) != Some(last.term) {
+            return Err(SnapshotError::NotInLog { last });
+        }
+        self.assert_leader("send a snapshot");
+        self.followers[at].on_snapshot_sent(last.index);
+        self.snapshots_wanted.retain(|&other| other != to);
+        self.report_fact(|_| RaftFact::SnapshotSent { to, last });
+        self.report_follower_progress(at);
+        let snapshot = Box::new(snapshot);
+        self.send(to, MessageBody::Snapshot { snapshot }, false);
+        Ok(())
     }
 
     /// Forces a snapshot for a follower; see [`crate::RawNode::force_snapshot`]. Pauses replication
@@ -73,33 +112,6 @@ impl<O: Instrumentation> Peer<O> {
         }
     }
 
-    pub(crate) fn send_snapshot(
-        &mut self,
-        to: PeerId,
-        snapshot: Snapshot,
-    ) -> Result<(), SnapshotError> {
-        let at = self
-            .find_follower_position(to)
-            .filter(|&at| self.followers[at].is_awaiting_snapshot())
-            .ok_or(SnapshotError::NotWanted { to })?;
-        let last = snapshot.last;
-        let truncated = self.log.truncated();
-        if last.index < truncated.index {
-            return Err(SnapshotError::TooOld { last, truncated });
-        }
-        if last.index > self.applied || self.log.term(last.index) != Some(last.term) {
-            return Err(SnapshotError::NotInLog { last });
-        }
-        self.assert_leader("send a snapshot");
-        self.followers[at].on_snapshot_sent(last.index);
-        self.snapshots_wanted.retain(|&other| other != to);
-        self.report_fact(|_| RaftFact::SnapshotSent { to, last });
-        self.report_follower_progress(at);
-        let snapshot = Box::new(snapshot);
-        self.send(to, MessageBody::Snapshot { snapshot }, false);
-        Ok(())
-    }
-
     /// Moves a follower out of the snapshot state. `arrived` is false if the snapshot was lost or
     /// could not be generated.
     pub(crate) fn report_snapshot(&mut self, to: PeerId, arrived: bool) {
@@ -109,24 +121,11 @@ impl<O: Instrumentation> Peer<O> {
             self.report_follower_progress(at);
         }
     }
-
-    pub(crate) fn compact(&mut self, to: LogIndex) -> Result<(), CompactError> {
-        let applied = self.applied.min(self.log.persisted());
-        if to > applied {
-            return Err(CompactError::NotApplied { to, applied });
-        }
-        if to > self.log.truncated().index {
-            self.log.compact(to);
-            let to = self.log.truncated();
-            self.report_fact(|_| RaftFact::Compacted { to });
-        }
-        Ok(())
-    }
 }
 
 // Receiving snapshots, on a follower.
 
-impl<O: Instrumentation> Peer<O> {
+impl Peer {
     /// Whether the message is a snapshot that would replace the log and the state machine.
     pub(crate) fn would_restore_snapshot(&self, message: &Message) -> Result<bool, StepError> {
         let MessageBody::Snapshot { snapshot } = &message.body else {
@@ -141,15 +140,12 @@ impl<O: Instrumentation> Peer<O> {
     }
 
     fn snapshot_verdict(&self, last: LogPosition) -> SnapshotVerdict {
-        rule!(
-            self.instrumentation,
-            decide_snapshot_restore(&SnapshotCheck {
-                last,
-                commit: self.hard_state.commit,
-                own_term: self.log.term(last.index),
-                own_last: self.log.last_index(),
-            })
-        )
+        (self.rules.decide_snapshot_restore)(&SnapshotCheck {
+            last,
+            commit: self.hard_state.commit,
+            own_term: self.log.term(last.index),
+            own_last: self.log.last_index(),
+        })
     }
 
     /// Handles a snapshot from the leader, and responds with the match index.
@@ -190,7 +186,7 @@ impl<O: Instrumentation> Peer<O> {
         self.applying = last.index;
         self.report_fact(|_| RaftFact::SnapshotRestored { last, prefix_hash });
         let mut members = snapshot.conf_state.clone();
-        if self.instrumentation.injects(Bug::SnapshotMembershipIgnored) {
+        if self.rules.injects(Bug::SnapshotMembershipIgnored) {
             members = self.membership.state().clone();
         }
         if let Ok(membership) = Membership::new(members) {

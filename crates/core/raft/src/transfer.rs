@@ -5,7 +5,6 @@ use types::id::PeerId;
 use types::raft::{MessageBody, RaftFact, TransferEnd};
 
 use crate::error::TransferError;
-use crate::instrumentation::Instrumentation;
 use crate::peer::Peer;
 use crate::progress::Progress;
 
@@ -17,7 +16,7 @@ pub(crate) struct Transfer {
     pub(crate) is_timeout_now_sent: bool,
 }
 
-impl<O: Instrumentation> Peer<O> {
+impl Peer {
     /// Starts a leadership transfer. A follower forwards the request to its leader. If `to` is the
     /// leader itself, any transfer in progress is canceled.
     pub(crate) fn transfer_leader(&mut self, to: PeerId) -> Result<(), TransferError> {
@@ -81,7 +80,7 @@ impl<O: Instrumentation> Peer<O> {
             return;
         };
         let matched = self.followers[self.transferee_position(to)].matched();
-        if rule!(self.instrumentation, may_send_timeout_now(matched, self.log.last_index())) {
+        if (self.rules.may_send_timeout_now)(matched, self.log.last_index()) {
             self.reads.release_lease();
             // Send the commit index before `TimeoutNow`. Otherwise the transferee could discover a
             // committed membership change during its election and have to step down.

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use bytes::Bytes;
-use raft::{Config, Instrumented, Lease, Limits, RawNode, Restored};
+use raft::{Config, Lease, Limits, RawNode, Restored};
 use types::{
     codec,
     disk::{DISK_VERSION, DiskImage, DiskWrite, RowKey, Table},
@@ -357,8 +357,7 @@ pub(crate) fn make_peer(
         applied,
         conf_state,
     };
-    let instrumentation = Instrumented { rules: rules.raft, ..Instrumented::TRACED };
-    let raft = RawNode::with_instrumentation(raft_config, restored, instrumentation)
+    let raft = RawNode::with_rules(raft_config, restored, rules.raft)
         .map_err(|error| inconsistency_error(region, error.to_string()))?;
     Ok(Peer::new(meta, rules, raft, state, applied, store.ticks()))
 }

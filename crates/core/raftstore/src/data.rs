@@ -301,7 +301,7 @@ const fn pair_bytes(key: &Bytes, value: &Bytes) -> u64 {
 }
 
 /// Returns the operations that delete the keys in `[start, end)` from each of the column families.
-pub(crate) fn clear_range_ops(
+fn clear_range_ops(
     families: impl IntoIterator<Item = ColumnFamily>,
     start: &Bytes,
     end: &Bytes,

@@ -109,6 +109,8 @@
 
 #![deny(clippy::float_arithmetic)]
 
+// Only for tests in a browser: makes every `#[test]` a `#[wasm_bindgen_test]`, whose expansion
+// needs this crate name.
 #[cfg(all(test, target_arch = "wasm32"))]
 #[macro_use(test)]
 extern crate wasm_test as wasm_bindgen_test;

@@ -1,6 +1,6 @@
 //! A read-only view of a store's state for the UI.
 
-use raft::{Instrumented, RawNode};
+use raft::RawNode;
 use types::{
     data::DataReport,
     id::RegionId,
@@ -21,7 +21,7 @@ const MAX_VIEW_ITEMS: u64 = 1_024;
 impl Store {
     /// Iterates over the local regions, each with its Raft node. A region's peer list is empty
     /// until its local peer receives its first snapshot.
-    pub fn groups(&self) -> impl Iterator<Item = (&Region, &RawNode<Instrumented>)> {
+    pub fn groups(&self) -> impl Iterator<Item = (&Region, &RawNode)> {
         self.peers.values().map(|peer| (&peer.region, &peer.raft))
     }
 
@@ -40,7 +40,7 @@ impl Store {
 
     /// The Raft node of the region's peer.
     #[must_use]
-    pub fn raft(&self, region: RegionId) -> Option<&RawNode<Instrumented>> {
+    pub fn raft(&self, region: RegionId) -> Option<&RawNode> {
         self.peers.get(&region).map(|peer| &peer.raft)
     }
 

@@ -85,8 +85,7 @@ fn print_store(summary: &StoreSummary) {
 
 #[cfg(test)]
 mod tests {
-    use cluster::Server;
-    use cluster::sim::{Simulation, SimulationConfig};
+    use cluster::simulator::{Simulation, SimulationConfig};
     use types::disk::{DiskImage, Row, RowKey, RowValue};
     use types::id::StoreId;
 
@@ -107,7 +106,7 @@ mod tests {
     }
 
     fn simulated_disks() -> Vec<(StoreId, DiskImage)> {
-        let mut sim = Simulation::<Server>::new(SimulationConfig::without_faults(5));
+        let mut sim = Simulation::new(SimulationConfig::without_faults(5));
         sim.run_ms(3_000);
         let stores = (1..=9).map(StoreId::new);
         let disk = |store| sim.disk(store).map(|disk| (store, disk.image()));

@@ -4,8 +4,8 @@ use std::path::PathBuf;
 
 use anyhow::{Context, Result, ensure};
 use clap::Args;
-use cluster::replay::{Replayed, SegmentEnd, replay_nodes};
-use cluster::{Recording, Server};
+use cluster::Recording;
+use cluster::replay::{Replayed, SegmentEnd, replay_with_registries};
 use mutants::RULE_REGISTRIES;
 use types::ENGINE_VERSION;
 
@@ -37,7 +37,7 @@ fn replay_file(options: &Replay) -> Result<Replayed> {
          replay it with that version"
     );
     let recording = Recording::decode(&bytes).with_context(|| format!("cannot read {file}"))?;
-    replay_nodes::<Server>(&recording, &RULE_REGISTRIES)
+    replay_with_registries(&recording, &RULE_REGISTRIES)
         .with_context(|| format!("the replay of {file} does not match the recording"))
 }
 
@@ -56,8 +56,7 @@ fn print_segment_end(end: &SegmentEnd) {
 
 #[cfg(test)]
 mod tests {
-    use cluster::Server;
-    use cluster::sim::Simulation;
+    use cluster::simulator::Simulation;
     use types::time::VirtualTime;
 
     use super::*;
@@ -70,9 +69,9 @@ mod tests {
         result
     }
 
-    fn simulate_run_with_reload() -> Simulation<Server> {
+    fn simulate_run_with_reload() -> Simulation {
         let until = VirtualTime::new(8_000_000);
-        let mut sim = Simulation::new(simulator::random_config(11, until));
+        let mut sim = Simulation::new(soak::random_config(11, until));
         sim.run_ms(5_000);
         sim.reload();
         sim.run_ms(5_000);

@@ -11,7 +11,7 @@ use std::collections::VecDeque;
 
 use cluster::{
     HistoryChecker, HistoryEvent, Server,
-    sim::{Simulation, SimulationConfig},
+    simulator::{Simulation, SimulationConfig},
 };
 use frames::{OperationState, Pace};
 use mutants::RULE_REGISTRIES;
@@ -24,7 +24,7 @@ use self::replay::Replay;
 pub struct FakeConductor {
     /// The messages that the page has not received yet.
     pub outbox: VecDeque<FromConductor>,
-    pub sim: Simulation<Server>,
+    pub sim: Simulation,
     pub pace: Pace,
     /// The highest speed that frames report as reached, in thousandths of real time.
     pub max_permille: u32,
@@ -55,7 +55,7 @@ impl Default for FakeConductor {
 impl FakeConductor {
     /// A conductor whose cluster is `sim`, paused.
     #[must_use]
-    pub fn with_simulation(sim: Simulation<Server>) -> Self {
+    pub fn with_simulation(sim: Simulation) -> Self {
         Self {
             outbox: VecDeque::new(),
             disks: DiskKind::IndexedDb,
@@ -242,16 +242,16 @@ impl FakeConductor {
     }
 }
 
-fn simulate(settings: Settings) -> Simulation<Server> {
+fn simulate(settings: Settings) -> Simulation {
     let mut config = SimulationConfig::without_faults(settings.seed);
     config.cluster.settings = settings;
     config.host.catch_panics = true;
-    let mut sim = Simulation::with_setup(config, RULE_REGISTRIES);
+    let mut sim = Simulation::with_registries(config, RULE_REGISTRIES);
     enable_checks(&mut sim);
     sim
 }
 
-fn enable_checks(sim: &mut Simulation<Server>) {
+fn enable_checks(sim: &mut Simulation) {
     sim.conductor_mut().enable_invariant_checks();
     sim.conductor_mut().enable_ui_client_history();
 }

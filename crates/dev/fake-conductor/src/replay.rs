@@ -1,12 +1,12 @@
 //! Runs the replay worker's jobs without a worker.
 
-use cluster::{Server, replay::Playback, sim::Simulation};
+use cluster::{replay::Playback, simulator::Simulation};
 use protocol::{COPY_PREFIX, ClusterName, OtherRun, ReplayError, ReplayJob, ReplayResult};
 use worker::wire::JobRecording;
 
 #[derive(Default)]
 pub(crate) struct Replay {
-    playback: Option<Playback<Server>>,
+    playback: Option<Playback>,
     /// Whether the jobs are about another run than the cluster.
     is_watching: bool,
     /// The recording of the cluster that `playback` has read.
@@ -22,7 +22,7 @@ impl Replay {
     pub(crate) fn run_job(
         &mut self,
         job: &ReplayJob,
-        sim: &mut Simulation<Server>,
+        sim: &mut Simulation,
     ) -> Result<ReplayResult, ReplayError> {
         let mut update = JobRecording::Known;
         if !self.is_watching && self.recording != sim.recording() {

@@ -18,7 +18,7 @@ mod tests;
 mod traffic;
 mod user;
 
-use simulator::soak::{Activity, Failure, Profile, SeedReport};
+use soak::{Activity, Failure, Profile, SeedReport};
 
 use self::{session::Session, user::User};
 

@@ -14,7 +14,7 @@ use frames::{
     action::{Action, ActionOutcome},
 };
 use protocol::{FromConductor, ReplayError, ToConductor};
-use simulator::RequestOracle;
+use soak::RequestOracle;
 use types::{
     id::StoreId, io::Stop, scheduler::OperatorRequest, settings::Settings, time::VirtualTime,
     verdict::HistoryVerdict,

@@ -37,7 +37,7 @@ const ENGINE: &str = "raft";
 enum Family {
     Core,
     Check,
-    Sim,
+    Run,
     I18n,
     Teach,
     Web,
@@ -56,7 +56,7 @@ impl Family {
         Some(match directory.to_str()? {
             "core" => Self::Core,
             "check" => Self::Check,
-            "sim" => Self::Sim,
+            "run" => Self::Run,
             "i18n" => Self::I18n,
             "teach" => Self::Teach,
             "lab" => Self::Lab,
@@ -196,7 +196,7 @@ mod tests {
         "crates/core/types",
         "crates/core/raft",
         "crates/check/invariants",
-        "crates/sim/cluster",
+        "crates/run/cluster",
         "crates/i18n",
         "crates/teach/scenario",
         "crates/lab/lab",

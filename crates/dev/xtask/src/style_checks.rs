@@ -21,16 +21,16 @@ const MAX_COLUMNS: usize = 100;
 /// The core crates, which must be deterministic.
 const CORE_CRATES: [&str; 11] = [
     "core/types",
-    "sim/frames",
+    "run/frames",
     "core/raft",
     "core/raftstore",
     "core/scheduler",
     "check/linearizability",
     "check/invariants",
-    "sim/cluster",
-    "sim/faults",
-    "sim/simulator",
-    "sim/mutants",
+    "run/cluster",
+    "run/faults",
+    "run/soak",
+    "run/mutants",
 ];
 /// Each core crate must have this attribute in its root file.
 const DENY_FLOATS_ATTRIBUTE: &str = "#![deny(clippy::float_arithmetic)]";

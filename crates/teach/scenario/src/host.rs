@@ -2,8 +2,7 @@
 //! so the same actions give the same run.
 
 use cluster::{
-    ClusterConfig, Conductor, HistoryChecker, MemoryHost, RuleRegistries, Server,
-    check_injected_bug_supported, replay::Continued,
+    ClusterConfig, Conductor, HistoryChecker, MemoryHost, RuleRegistries, replay::Continued,
 };
 use frames::{
     Frame,
@@ -15,7 +14,7 @@ use types::{settings::Settings, time::VirtualTime};
 #[derive(Debug, Clone)]
 pub struct Host {
     pub conductor: Conductor,
-    stores: MemoryHost<Server>,
+    stores: MemoryHost,
     checker: HistoryChecker,
     rule_registries: RuleRegistries,
 }
@@ -32,13 +31,13 @@ impl Host {
 
     /// Creates a host that continues from the end of the instructor's recorded run.
     #[must_use]
-    pub fn from_continued_run(run: Continued<Server>, rule_registries: RuleRegistries) -> Self {
+    pub fn from_continued_run(run: Continued, rule_registries: RuleRegistries) -> Self {
         Self::new(run.conductor, run.host, rule_registries)
     }
 
     fn new(
         mut conductor: Conductor,
-        mut stores: MemoryHost<Server>,
+        mut stores: MemoryHost,
         rule_registries: RuleRegistries,
     ) -> Self {
         stores.settle(&mut conductor);
@@ -66,7 +65,7 @@ impl Host {
     ///
     /// Returns [`Misuse`] if the cluster rejects it.
     pub fn act(&mut self, action: Action) -> Result<(), Misuse> {
-        check_injected_bug_supported::<Server>(&self.rule_registries, &action)?;
+        self.rule_registries.check_action(&action)?;
         self.conductor.act(action)?;
         self.stores.settle(&mut self.conductor);
         Ok(())

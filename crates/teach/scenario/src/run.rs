@@ -1,9 +1,9 @@
 //! Runs scenarios in the simulator.
 
 use cluster::{
-    HistoryChecker, Recording, RecordingError, RuleRegistries, Server,
+    HistoryChecker, Recording, RecordingError, RuleRegistries,
     replay::{Goal, SeekError},
-    sim::{Simulation, SimulationConfig},
+    simulator::{Simulation, SimulationConfig},
 };
 use frames::{Frame, action::Misuse};
 use teach_types::figure::{FigureStages, ensure_first_stage};
@@ -104,7 +104,7 @@ pub fn run_stages(
 /// A running scenario.
 #[derive(Debug, Clone)]
 pub struct Run {
-    sim: Simulation<Server>,
+    sim: Simulation,
     checker: HistoryChecker,
     report: fn(VirtualTime),
 }
@@ -120,7 +120,7 @@ impl Run {
         let mut config = SimulationConfig::without_faults(settings.seed);
         config.cluster.settings = settings;
         config.host.catch_panics = true;
-        let mut sim = Simulation::with_setup(config, rule_registries);
+        let mut sim = Simulation::with_registries(config, rule_registries);
         sim.conductor_mut().enable_invariant_checks();
         sim.conductor_mut().enable_ui_client_history();
         Self { sim, checker: HistoryChecker::new(true), report: |_| () }
@@ -240,7 +240,7 @@ impl Run {
     }
 
     /// Returns the simulation, for callers that drive it directly.
-    pub const fn sim_mut(&mut self) -> &mut Simulation<Server> {
+    pub const fn sim_mut(&mut self) -> &mut Simulation {
         &mut self.sim
     }
 

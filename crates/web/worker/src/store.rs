@@ -11,7 +11,7 @@ use std::{
     sync::Arc,
 };
 
-use cluster::{Node as _, Report, Server, StoreRequest, call_node, has_voted};
+use cluster::{Report, Server, StoreRequest, call_node, has_voted};
 use gloo_timers::{callback::Timeout, future::TimeoutFuture};
 use mutants::RULE_REGISTRIES;
 use protocol::storage;

@@ -26,6 +26,10 @@ use types::{
     view::{Fact, PeerView},
 };
 
+#[cfg(feature = "invariants")]
+pub mod merge;
+#[cfg(feature = "invariants")]
+pub mod observer;
 mod regions;
 
 pub const R1: RegionId = RegionId::new(1);

@@ -14,8 +14,6 @@ use serde::{Serialize, Serializer, ser::SerializeSeq};
 use types::codec;
 use types::raft::{Entries, Entry, EntryKind, LogIndex, LogPosition, Term};
 
-use crate::instrumentation::{Instrumentation, Uninstrumented};
-
 /// Returns the hash of the log prefix that ends with `entry`. It combines all fields of `entry`
 /// with `before`, the prefix hash of the previous entry. Two logs with the same prefix hash at an
 /// index are identical up to that index.
@@ -72,8 +70,7 @@ impl Batch {
 /// Entries are stored in batches: one for each received append, and one for the proposals between
 /// two Readys. Messages and Readys share these batches instead of copying the entries.
 #[derive(Debug, Clone, Serialize)]
-#[serde(bound = "")]
-pub struct Log<O: Instrumentation = Uninstrumented> {
+pub struct Log {
     truncated: LogPosition,
     #[serde(serialize_with = "serialize_unmerged")]
     batches: VecDeque<Batch>,
@@ -93,12 +90,12 @@ pub struct Log<O: Instrumentation = Uninstrumented> {
     #[serde(skip)]
     hashes: VecDeque<u64>,
     #[serde(skip)]
-    instrumentation: O,
+    is_tracing: bool,
 }
 
-impl<O: Instrumentation> Log<O> {
+impl Log {
     /// Creates a log whose `entries` are already on disk. `truncated_hash` is the prefix hash up to
-    /// `truncated`.
+    /// `truncated`. Prefix hashes are computed only if `is_tracing` is set.
     ///
     /// # Panics
     ///
@@ -108,7 +105,7 @@ impl<O: Instrumentation> Log<O> {
         truncated: LogPosition,
         truncated_hash: u64,
         entries: Vec<Entry>,
-        instrumentation: O,
+        is_tracing: bool,
     ) -> Self {
         let mut log = Self {
             truncated,
@@ -120,7 +117,7 @@ impl<O: Instrumentation> Log<O> {
             writing: truncated.index,
             truncated_hash,
             hashes: VecDeque::new(),
-            instrumentation,
+            is_tracing,
         };
         log.push_batch(entries.into());
         log.persisted = log.last_index();
@@ -239,7 +236,7 @@ impl<O: Instrumentation> Log<O> {
     /// disabled.
     #[must_use]
     pub fn prefix_hash(&self, index: LogIndex) -> Option<u64> {
-        if !self.instrumentation.is_tracing() || index < self.truncated.index {
+        if !self.is_tracing || index < self.truncated.index {
             None
         } else if index == self.truncated.index {
             Some(self.truncated_hash)
@@ -356,7 +353,7 @@ impl<O: Instrumentation> Log<O> {
             self.last
         );
         let position = entry.position();
-        if self.instrumentation.is_tracing() {
+        if self.is_tracing {
             let before = self.hashes.back().copied().unwrap_or(self.truncated_hash);
             self.hashes.push_back(extend_prefix_hash(before, entry));
         }
@@ -395,7 +392,7 @@ impl<O: Instrumentation> Log<O> {
             return;
         };
         self.truncated_hash = self.prefix_hash(to).unwrap_or_default();
-        if self.instrumentation.is_tracing() {
+        if self.is_tracing {
             self.hashes.drain(..=offset(self.first_index(), to));
         }
         self.seal_tail();
@@ -434,7 +431,7 @@ impl<O: Instrumentation> Log<O> {
     fn assert_consistent(&self) {
         let Self { truncated, last, writing, .. } = *self;
         assert!(writing <= last.index, "entry {writing} is being written past the end, {last}");
-        if self.instrumentation.is_tracing() {
+        if self.is_tracing {
             let len = offset(truncated.index, last.index);
             assert_eq!(self.hashes.len(), len, "hashes of the log ({truncated}, {last}]");
         }

@@ -1,9 +1,6 @@
 use proptest::prelude::*;
 
 use super::*;
-use crate::Instrumented;
-
-type Log = super::Log<Instrumented>;
 
 fn entry(index: u64, term: u64) -> Entry {
     Entry {
@@ -18,7 +15,7 @@ fn entry(index: u64, term: u64) -> Entry {
 fn log_with_terms(terms: &[u64]) -> Log {
     let truncated = LogPosition { index: LogIndex::new(5), term: Term::new(2) };
     let entries = (6..).zip(terms).map(|(at, &term)| entry(at, term)).collect();
-    Log::new(truncated, 77, entries, Instrumented::TRACED)
+    Log::new(truncated, 77, entries, true)
 }
 
 /// Appends a batch with a single entry.
@@ -151,7 +148,7 @@ fn compaction_drops_earlier_batches_and_terms() {
         log.mark_persisted(log_index(9));
         log.compact(last.index);
         let rest = entries[at + 1..].to_vec();
-        let expected = Log::new(last.position(), 0, rest, Instrumented::TRACED);
+        let expected = Log::new(last.position(), 0, rest, true);
         assert_eq!(codec::hash_of(&log), codec::hash_of(&expected), "{log:?}");
     }
 }

@@ -1,9 +1,43 @@
-//! Terms and elections (paper, sections 5.1, 5.2 and 5.4.1).
+//! Terms and elections (paper, sections 5.1, 5.2 and 5.4.1). The thesis's extensions come last.
 
 use types::id::PeerId;
 use types::raft::{HardState, LogIndex, LogPosition, MessageKind, Role, Term, VoteVerdict};
 
 use crate::quorum::VoteResult;
+
+/// Decides whether to grant a vote (paper, figure 2, RequestVote). A peer votes for one candidate
+/// per term, and only if the candidate's log is at least as up to date as its own. A duplicate
+/// request is granted again.
+#[must_use]
+pub fn decide_vote(request: &VoteRequest) -> VoteVerdict {
+    match (request.vote, request.leader) {
+        (Some(vote), _) if vote != request.candidate => VoteVerdict::AlreadyVoted { vote },
+        (None, Some(leader)) => VoteVerdict::HasLeader { leader },
+        _ if is_up_to_date(request.candidate_last, request.own_last) => VoteVerdict::Granted,
+        _ => VoteVerdict::LogBehind,
+    }
+}
+
+/// Whether a log that ends at `candidate` is at least as up to date as one that ends at `own`. The
+/// later last term wins; with equal terms, the longer log wins (paper, section 5.4.1).
+#[must_use]
+pub fn is_up_to_date(candidate: LogPosition, own: LogPosition) -> bool {
+    (candidate.term, candidate.index) >= (own.term, own.index)
+}
+
+/// The input of [`decide_vote`]. The request is for the current term.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub struct VoteRequest {
+    pub candidate: PeerId,
+    /// The candidate's last entry.
+    pub candidate_last: LogPosition,
+    /// The candidate that this peer voted for in this term, if any.
+    pub vote: Option<PeerId>,
+    /// The leader of the current term, if known.
+    pub leader: Option<PeerId>,
+    /// The last entry in the local log.
+    pub own_last: LogPosition,
+}
 
 /// Whether to respond to a message from an earlier term, so that its sender learns the current
 /// term. Only requests get a response (paper, figure 2: "reply false if term < currentTerm").
@@ -49,30 +83,33 @@ pub fn may_campaign(check: &CampaignCheck) -> bool {
         && !check.in_lease
 }
 
-/// The input of [`in_lease`].
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct VoteLeaseCheck {
-    /// Whether the election is part of a leadership transfer.
-    pub transfer: bool,
-    /// Whether check quorum is enabled, so that a leader steps down when it loses contact with a
-    /// quorum. Without it, ignoring vote requests could protect a leader that can no longer commit.
-    pub check_quorum: bool,
-    pub knows_leader: bool,
-    /// Whether the leader contacted this peer within the minimum election timeout. Always true on
-    /// the leader itself.
-    pub has_recent_leader_contact: bool,
-    /// Whether this peer must still withhold its vote to protect the leader's lease, according to
-    /// the local clock.
-    pub is_lease_granted: bool,
+/// Whether a vote request resets the election timer. Only a granted vote does (paper, section 5.2).
+/// Otherwise a candidate that cannot win could keep other peers from campaigning.
+#[must_use]
+pub fn should_reset_election_timer(verdict: VoteVerdict) -> bool {
+    verdict == VoteVerdict::Granted
 }
 
-/// Whether to ignore a vote request, even from a later term, because the leader is still active.
-/// Otherwise a removed server could disrupt the group (thesis, section 4.2.3), and leases would be
-/// unsafe (section 6.4.1).
+/// Whether a candidate's own vote counts. It must be persisted first, or the peer could crash and
+/// then vote for another candidate in the same term.
 #[must_use]
-pub fn in_lease(check: &VoteLeaseCheck) -> bool {
-    let by_ticks = check.check_quorum && check.knows_leader && check.has_recent_leader_contact;
-    !check.transfer && (by_ticks || check.is_lease_granted)
+pub fn is_own_vote_durable(current: HardState, durable: HardState) -> bool {
+    durable.term == current.term && durable.vote == current.vote
+}
+
+/// Whether a vote cast in `vote_term` counts for a candidate in term `own`. A vote from an earlier
+/// term does not, because the voter may since have voted for another candidate (paper, section
+/// 5.2).
+#[must_use]
+pub fn is_vote_current(vote_term: Term, own: Term) -> bool {
+    vote_term == own
+}
+
+/// The initial `next` index of each follower when the new leader's log ends at `last` (paper,
+/// figure 2). It must be reinitialized after every election.
+#[must_use]
+pub fn initial_next_index(last: LogIndex) -> LogIndex {
+    last.next()
 }
 
 /// The input of [`decide_pre_vote`].
@@ -104,65 +141,28 @@ pub fn passes_quorum_check(responses: VoteResult) -> bool {
     responses == VoteResult::Won
 }
 
-/// The input of [`decide_vote`]. The request is for the current term.
+/// The input of [`in_lease`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct VoteRequest {
-    pub candidate: PeerId,
-    /// The candidate's last entry.
-    pub candidate_last: LogPosition,
-    /// The candidate that this peer voted for in this term, if any.
-    pub vote: Option<PeerId>,
-    /// The leader of the current term, if known.
-    pub leader: Option<PeerId>,
-    /// The last entry in the local log.
-    pub own_last: LogPosition,
+pub struct VoteLeaseCheck {
+    /// Whether the election is part of a leadership transfer.
+    pub transfer: bool,
+    /// Whether check quorum is enabled, so that a leader steps down when it loses contact with a
+    /// quorum. Without it, ignoring vote requests could protect a leader that can no longer commit.
+    pub check_quorum: bool,
+    pub knows_leader: bool,
+    /// Whether the leader contacted this peer within the minimum election timeout. Always true on
+    /// the leader itself.
+    pub has_recent_leader_contact: bool,
+    /// Whether this peer must still withhold its vote to protect the leader's lease, according to
+    /// the local clock.
+    pub is_lease_granted: bool,
 }
 
-/// Decides whether to grant a vote (paper, figure 2, RequestVote). A peer votes for one candidate
-/// per term, and only if the candidate's log is at least as up to date as its own. A duplicate
-/// request is granted again.
+/// Whether to ignore a vote request, even from a later term, because the leader is still active.
+/// Otherwise a removed server could disrupt the group (thesis, section 4.2.3), and leases would be
+/// unsafe (section 6.4.1).
 #[must_use]
-pub fn decide_vote(request: &VoteRequest) -> VoteVerdict {
-    match (request.vote, request.leader) {
-        (Some(vote), _) if vote != request.candidate => VoteVerdict::AlreadyVoted { vote },
-        (None, Some(leader)) => VoteVerdict::HasLeader { leader },
-        _ if is_up_to_date(request.candidate_last, request.own_last) => VoteVerdict::Granted,
-        _ => VoteVerdict::LogBehind,
-    }
-}
-
-/// Whether a log that ends at `candidate` is at least as up to date as one that ends at `own`. The
-/// later last term wins; with equal terms, the longer log wins (paper, section 5.4.1).
-#[must_use]
-pub fn is_up_to_date(candidate: LogPosition, own: LogPosition) -> bool {
-    (candidate.term, candidate.index) >= (own.term, own.index)
-}
-
-/// Whether a vote request resets the election timer. Only a granted vote does (paper, section 5.2).
-/// Otherwise a candidate that cannot win could keep other peers from campaigning.
-#[must_use]
-pub fn should_reset_election_timer(verdict: VoteVerdict) -> bool {
-    verdict == VoteVerdict::Granted
-}
-
-/// Whether a candidate's own vote counts. It must be persisted first, or the peer could crash and
-/// then vote for another candidate in the same term.
-#[must_use]
-pub fn is_own_vote_durable(current: HardState, durable: HardState) -> bool {
-    durable.term == current.term && durable.vote == current.vote
-}
-
-/// Whether a vote cast in `vote_term` counts for a candidate in term `own`. A vote from an earlier
-/// term does not, because the voter may since have voted for another candidate (paper, section
-/// 5.2).
-#[must_use]
-pub fn is_vote_current(vote_term: Term, own: Term) -> bool {
-    vote_term == own
-}
-
-/// The initial `next` index of each follower when the new leader's log ends at `last` (paper,
-/// figure 2). It must be reinitialized after every election.
-#[must_use]
-pub fn initial_next_index(last: LogIndex) -> LogIndex {
-    last.next()
+pub fn in_lease(check: &VoteLeaseCheck) -> bool {
+    let by_ticks = check.check_quorum && check.knows_leader && check.has_recent_leader_contact;
+    !check.transfer && (by_ticks || check.is_lease_granted)
 }

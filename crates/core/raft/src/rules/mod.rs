@@ -1,8 +1,8 @@
 //! Raft's decisions as small pure functions. Each cites the section of the paper or thesis that it
 //! implements.
 //!
-//! A peer's [`crate::Instrumentation`] can supply a [`Rules`] table with one rule replaced. This is
-//! how the `mutants` crate injects bugs. A mistake that involves no decision is a [`Bug`].
+//! A peer calls them through a [`Rules`] table, in which the `mutants` crate replaces one to inject
+//! a bug. A mistake that involves no decision is a [`Bug`].
 //!
 //! "Paper" is the extended version of "In Search of an Understandable Consensus Algorithm".
 //! "Thesis" is "Consensus: Bridging Theory and Practice".
@@ -26,22 +26,6 @@ pub use lead::*;
 pub use membership::*;
 pub use persist::*;
 pub use read::*;
-
-pub(crate) use crate::quorum::{joint_quorum_index, joint_vote_result, quorum_index, vote_result};
-
-/// Calls the named rule. Uses the custom rules of the peer's [`crate::Instrumentation`] if it has
-/// any, and the correct implementation otherwise.
-macro_rules! rule {
-    ($instrumentation:expr, $name:ident($($argument:expr),* $(,)?)) => {
-        match $crate::Instrumentation::custom_rules($instrumentation) {
-            None => $crate::rules::$name($($argument),*),
-            Some(rules) => {
-                std::hint::cold_path();
-                (rules.$name)($($argument),*)
-            }
-        }
-    };
-}
 
 /// A table with one function per rule. [`CORRECT`] holds the correct implementations. For the
 /// meaning of a field, see the function of the same name.
@@ -84,6 +68,13 @@ pub struct Rules {
     pub decide_message_release: fn(&PersistCheck) -> Release,
     pub durable_index: fn(LogIndex, LogIndex) -> LogIndex,
     pub max_apply_index: fn(LogIndex, LogIndex) -> LogIndex,
+}
+
+impl Rules {
+    /// Whether the fail point `bug` is active. Never true in a correct peer.
+    pub(crate) fn injects(&self, bug: Bug) -> bool {
+        self.bugs.contains(&bug)
+    }
 }
 
 /// The correct rules, as specified in the Raft paper and thesis, with no injected bug.

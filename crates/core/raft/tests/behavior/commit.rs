@@ -4,8 +4,9 @@ use bytes::Bytes;
 use raft::Restored;
 use types::raft::{MessageBody, Role};
 
-use super::group::{
-    Group, append_matched, drain_messages, drain_outputs, elect_leader, index, message, new_node,
+use super::group::{drain_outputs, elect_leader, group_with_logs};
+use crate::harness::{
+    Network, append_matched, drain_messages, hard_state, index, message, new_node,
     request_vote_response, restored_log, start, term,
 };
 
@@ -22,7 +23,7 @@ fn entry_commits_only_with_majority() {
         (5, &[2, 3, 4], true),
         (5, &[2, 3, 4, 5], true),
     ] {
-        let mut group = Group::traced(peers);
+        let mut group = Network::new(peers);
         group.campaign(1);
         let last = group.node(1).log().last_index();
         assert_eq!(group.node(1).commit(), last);
@@ -65,8 +66,7 @@ fn new_commit_index_is_broadcast_immediately() {
 #[test]
 fn old_term_entries_commit_with_current_term_entry() {
     for log in [&[][..], &[2], &[1, 2], &[1]] {
-        let restored =
-            Restored { hard_state: super::group::hard_state(2, 0, 0), ..restored_log(log) };
+        let restored = Restored { hard_state: hard_state(2, 0, 0), ..restored_log(log) };
         let mut node = new_node(1, 3, restored);
         elect_leader(&mut node);
         drain_messages(&mut node);
@@ -96,11 +96,11 @@ fn only_current_term_entries_commit_by_replica_count() {
 fn figure_8_old_term_entry_can_be_overwritten() {
     // Figure 8 of the paper. In (c), S1 leads term 4 and replicates an entry from term 2 to a
     // majority. In (d), S5 is still elected and overwrites it with an entry from term 3.
-    let mut group = Group::with_logs(&[&[1, 2], &[1, 2], &[1], &[1], &[1, 3]]);
+    let mut group = group_with_logs(&[&[1, 2], &[1, 2], &[1], &[1], &[1, 3]]);
     for id in 1..=5 {
         let member = group.member(id);
         let behind = Restored {
-            hard_state: super::group::hard_state(3, 0, 0),
+            hard_state: hard_state(3, 0, 0),
             entries: member.disk.entries.clone(),
             ..Restored::default()
         };
@@ -132,7 +132,7 @@ fn figure_8_old_term_entry_can_be_overwritten() {
 
 #[test]
 fn new_leader_commits_entries_of_partitioned_leader() {
-    let mut group = Group::traced(5);
+    let mut group = Network::new(5);
     group.campaign(1);
     for id in [3, 4, 5] {
         group.cut_link(1, id);
@@ -148,7 +148,7 @@ fn new_leader_commits_entries_of_partitioned_leader() {
 
 #[test]
 fn minority_cannot_commit() {
-    let mut group = Group::traced(5);
+    let mut group = Network::new(5);
     group.campaign(1);
     for kept in [1, 2] {
         for id in [3, 4, 5] {
@@ -173,7 +173,7 @@ fn minority_cannot_commit() {
 
 #[test]
 fn single_voter_commits_alone() {
-    let mut group = Group::traced(1);
+    let mut group = Network::new(1);
     group.campaign(1);
     group.propose(1, "one");
     group.propose(1, "two");
@@ -184,7 +184,7 @@ fn single_voter_commits_alone() {
 #[test]
 fn proposal_commits_only_if_majority_responds() {
     for (peers, silent, commits) in [(3, 0, true), (3, 1, true), (5, 2, true), (4, 2, false)] {
-        let mut group = Group::traced(peers);
+        let mut group = Network::new(peers);
         group.campaign(1);
         for id in 0..silent {
             group.remove_peer(peers - id);

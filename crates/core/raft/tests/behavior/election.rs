@@ -1,12 +1,13 @@
 //! Elections and timeouts (paper, section 5.2).
 
-use raft::Restored;
+use raft::{RawNode, Restored};
 use types::raft::{EntryKind, HardState, MessageBody, MessageKind, Role};
 
-use super::group::{
-    Group, RawNode, append, append_matched, config, drain_messages, elect_leader, entries,
-    heartbeat, index, message, new_node, peer, position, request_vote, request_vote_response,
-    restored_log, start, term,
+use super::group::{elect_leader, group_with_logs};
+use crate::harness::{
+    Network, append, append_matched, config, drain_messages, entries, hard_state, heartbeat, index,
+    message, new_node, peer, position, request_vote, request_vote_response, restored_log, start,
+    term,
 };
 
 fn follower_in_term(term_num: u64) -> RawNode {
@@ -244,7 +245,7 @@ fn election_succeeds_only_if_majority_responds() {
         (4, 2, Role::Candidate),
         (5, 2, Role::Leader),
     ] {
-        let mut group = Group::traced(peers);
+        let mut group = Network::new(peers);
         for id in 0..silent {
             group.remove_peer(peers - id);
         }
@@ -256,7 +257,7 @@ fn election_succeeds_only_if_majority_responds() {
 
 #[test]
 fn campaign_has_no_effect_on_leader() {
-    let mut group = Group::traced(1);
+    let mut group = Network::new(1);
     group.campaign(1);
     group.campaign(1);
     assert_eq!((group.roles(), group.terms()), (vec![Role::Leader], vec![1]));
@@ -287,7 +288,7 @@ fn non_member_responds_but_never_campaigns() {
 #[test]
 fn isolated_candidate_adopts_leader_term_on_rejoin() {
     for by_append in [false, true] {
-        let mut group = Group::traced(3);
+        let mut group = Network::new(3);
         group.isolate(3);
         group.campaign(2);
         group.campaign(1);
@@ -336,7 +337,7 @@ fn stale_requests_are_answered_but_stale_responses_are_not() {
 
 #[test]
 fn dueling_candidates_end_as_followers() {
-    let mut group = Group::traced(3);
+    let mut group = Network::new(3);
     group.cut_link(1, 3);
     group.member(1).node.campaign();
     group.member(3).node.campaign();
@@ -352,7 +353,7 @@ fn dueling_candidates_end_as_followers() {
 
 #[test]
 fn isolated_candidate_concedes_and_catches_up() {
-    let mut group = Group::traced(3);
+    let mut group = Network::new(3);
     group.isolate(1);
     group.campaign(1);
     group.campaign(3);
@@ -369,11 +370,10 @@ fn isolated_candidate_concedes_and_catches_up() {
 fn new_leader_overwrites_uncommitted_higher_term_entry() {
     // Peer 3 led term 2 with the votes of 4 and 5. Its log has an entry from that term that no
     // other peer has.
-    let mut group = Group::with_logs(&[&[1], &[1], &[2], &[], &[]]);
+    let mut group = group_with_logs(&[&[1], &[1], &[2], &[], &[]]);
     for id in [4, 5] {
         let member = group.member(id);
-        let voted =
-            Restored { hard_state: super::group::hard_state(2, 3, 0), ..Restored::default() };
+        let voted = Restored { hard_state: hard_state(2, 3, 0), ..Restored::default() };
         member.node = start(member.config.clone(), voted);
     }
     group.campaign(1);

@@ -1,18 +1,18 @@
 //! Tests for the content and order of the facts (trace events) that a peer emits.
 
 use bytes::Bytes;
-use raft::{Restored, Uninstrumented};
+use raft::{Config, RawNode, Restored};
 use types::raft::{
     AppendRefusal, CommitEvidence, ConfState, EntryBrief, EntryKind, ProgressKind, RaftFact, Role,
     RoleReason, VoteVerdict,
 };
 
-use super::group::{
-    Group, RawNode, append, append_matched, config, drain_outputs, elect_leader, entry, hard_state,
-    heartbeat, index, message, new_node, peer, position, request_vote, request_vote_response,
-    restored_log, start_instrumented, term,
+use super::group::{drain_outputs, elect_leader, group_with_logs};
+use crate::harness::{
+    acknowledge_log, append, append_matched, config, elect, entry, hard_state, heartbeat, index,
+    message, new_node, peer, position, request_vote, request_vote_response, restored_log, start,
+    term,
 };
-use crate::harness::{acknowledge_log, elect};
 
 fn entry_brief(at: u64, term_num: u64, kind: EntryKind) -> EntryBrief {
     EntryBrief { index: index(at), term: term(term_num), kind }
@@ -309,7 +309,7 @@ fn take_facts_removes_facts_from_next_ready() {
 
 #[test]
 fn equal_logs_have_equal_prefix_hashes() {
-    let mut group = Group::with_logs(&[&[1, 2], &[1], &[1, 1, 1]]);
+    let mut group = group_with_logs(&[&[1, 2], &[1], &[1, 1, 1]]);
     group.campaign(1);
     group.propose(1, "word");
     let hashes: Vec<u64> = (1..=3).map(|id| prefix_hash_at(group.node(id), 4)).collect();
@@ -333,8 +333,8 @@ fn prefix_hash_is_unchanged_by_compaction() {
 }
 
 #[test]
-fn uninstrumented_peer_reports_no_facts() {
-    let mut node = start_instrumented(config(1, 1), Restored::default(), Uninstrumented);
+fn untraced_peer_reports_no_facts() {
+    let mut node = start(Config { trace: false, ..config(1, 1) }, Restored::default());
     node.campaign();
     node.propose(Bytes::new()).expect_err("a candidate accepted a proposal");
     let (_, applied, facts) = drain_outputs(&mut node);

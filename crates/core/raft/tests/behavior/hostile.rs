@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use proptest::prelude::*;
-use raft::{MAX_TERM_OR_INDEX, Restored, StepError};
+use raft::{MAX_TERM_OR_INDEX, RawNode, Restored, StepError};
 use types::codec;
 use types::id::{MAX_SAFE, PeerId};
 use types::raft::{
@@ -10,11 +10,12 @@ use types::raft::{
     Role, Snapshot, Term,
 };
 
-use super::group::{
-    RawNode, append, append_matched, drain_messages, elect_leader, entry, hard_state, heartbeat,
-    index, message, new_node, position, request_vote, request_vote_response, restored_log,
+use super::group::elect_leader;
+use crate::harness::{
+    append, append_matched, drain_messages, entry, hard_state, heartbeat, heartbeat_response,
+    heartbeat_with_round, index, message, new_node, position, request_vote, request_vote_response,
+    restored_log, snapshot_body,
 };
-use crate::harness::{heartbeat_response, heartbeat_with_round, snapshot_body};
 
 /// A follower in term 3 with entries of terms 1, 1 and 3. The first two are committed.
 fn follower_in_term_3() -> RawNode {

@@ -11,7 +11,8 @@ use raft::{CORRECT, Rules};
 use types::id::PeerId;
 use types::raft::{LogIndex, Message, Role, Term};
 
-use super::group::{Group, index};
+use super::group::group_with_rules;
+use crate::harness::{Network, index};
 
 /// A random event. The argument is a peer ID, or a message index that is taken modulo the number of
 /// messages in flight.
@@ -49,7 +50,7 @@ struct History {
 }
 
 impl History {
-    fn check_safety(&mut self, group: &Group) -> Result<(), String> {
+    fn check_safety(&mut self, group: &Network) -> Result<(), String> {
         for member in group.members.values() {
             let node = &member.node;
             if node.role() == Role::Leader {
@@ -82,7 +83,7 @@ impl History {
 
 /// Checks that a majority of peers have persisted the given entry. This must hold as soon as the
 /// entry is committed.
-fn check_persisted_on_quorum(group: &Group, at: LogIndex, term_num: Term) -> Result<(), String> {
+fn check_persisted_on_quorum(group: &Network, at: LogIndex, term_num: Term) -> Result<(), String> {
     let disks = group.members.values().map(|member| &member.disk);
     let holders = disks
         .filter(|disk| disk.entries.iter().any(|e| e.index == at && e.term == term_num))
@@ -94,8 +95,8 @@ fn check_persisted_on_quorum(group: &Group, at: LogIndex, term_num: Term) -> Res
     }
 }
 
-fn apply_step(group: &mut Group, step: &Step) -> Result<(), String> {
-    let pick = |group: &Group, at: usize| match group.in_transit.len() {
+fn apply_step(group: &mut Network, step: &Step) -> Result<(), String> {
+    let pick = |group: &Network, at: usize| match group.in_transit.len() {
         0 => None,
         messages => Some(at % messages),
     };
@@ -130,7 +131,7 @@ fn apply_step(group: &mut Group, step: &Step) -> Result<(), String> {
 
 /// Crashes a peer and makes it reapply all entries. With an injected bug, the disk may be missing
 /// committed entries, so the commit index is clamped to the log.
-fn crash_peer(group: &mut Group, id: u64) {
+fn crash_peer(group: &mut Network, id: u64) {
     let disk = &mut group.member(id).disk;
     disk.applied = LogIndex::ZERO;
     let last = index(disk.entries.len() as u64);
@@ -138,7 +139,7 @@ fn crash_peer(group: &mut Group, id: u64) {
     group.crash_and_restart(id);
 }
 
-fn deliver_message(group: &mut Group, message: Message) -> Result<(), String> {
+fn deliver_message(group: &mut Network, message: Message) -> Result<(), String> {
     let to = message.to.get();
     let member = group.member(to);
     member.node.step(message).map_err(|error| error.to_string())?;
@@ -147,7 +148,7 @@ fn deliver_message(group: &mut Group, message: Message) -> Result<(), String> {
 }
 
 fn run_steps(rules: &'static Rules, steps: &[Step]) -> Result<History, String> {
-    let mut group = Group::with_rules(3, rules);
+    let mut group = group_with_rules(3, rules);
     for member in group.members.values_mut() {
         member.is_slow = true;
     }
@@ -188,15 +189,9 @@ fn count_runs_until_failure(rules: &'static Rules) -> Option<usize> {
 
 #[test]
 fn safety_checks_detect_injected_durability_bugs() {
-    static LEADER_MATCH: Rules =
-        Rules { bugs: &[raft::Bug::OwnEntriesCountedBeforePersist], ..CORRECT };
     static RELEASE: Rules = Rules { decide_message_release: |_| Release::Immediate, ..CORRECT };
     static LATE_WRITE: Rules = Rules { durable_index: |written, _| written, ..CORRECT };
-    for (name, rules) in [
-        ("own entries", &LEADER_MATCH),
-        ("decide_message_release", &RELEASE),
-        ("durable_index", &LATE_WRITE),
-    ] {
+    for (name, rules) in [("decide_message_release", &RELEASE), ("durable_index", &LATE_WRITE)] {
         let runs = count_runs_until_failure(rules);
         assert!(runs.is_some(), "{name} was not caught");
     }

@@ -2,13 +2,14 @@
 //! before responding to RPCs").
 
 use bytes::Bytes;
-use raft::{Ready, Restored};
+use raft::{RawNode, Ready, Restored};
 use types::raft::{AppendResult, MessageBody, MessageKind, RaftFact, Role};
 
-use super::group::{
-    Group, RawNode, append, append_matched, drain_messages, elect_leader, entries, entry,
-    hard_state, heartbeat, index, log_terms, message, new_node, position, request_vote,
-    request_vote_response, restored_log, term,
+use super::group::elect_leader;
+use crate::harness::{
+    Network, append, append_matched, drain_messages, entries, entry, hard_state, heartbeat, index,
+    log_terms, message, new_node, position, request_vote, request_vote_response, restored_log,
+    term,
 };
 
 fn take_ready(node: &mut RawNode) -> Ready {
@@ -276,7 +277,7 @@ fn unsent_vote_from_earlier_term_is_dropped() {
 
 #[test]
 fn idle_group_has_no_ready() {
-    let mut group = Group::traced(3);
+    let mut group = Network::new(3);
     group.campaign(1);
     group.propose(1, "word");
     assert!((1..=3).all(|id| !group.node(id).has_ready()));
@@ -286,7 +287,7 @@ fn idle_group_has_no_ready() {
 
 #[test]
 fn follower_does_not_ack_write_lost_in_crash() {
-    let mut group = Group::traced(3);
+    let mut group = Network::new(3);
     group.campaign(1);
     group.remove_peer(3);
     group.member(2).is_slow = true;
@@ -303,7 +304,7 @@ fn follower_does_not_ack_write_lost_in_crash() {
 
 #[test]
 fn candidate_sends_nothing_before_vote_is_durable() {
-    let mut group = Group::traced(3);
+    let mut group = Network::new(3);
     group.member(1).is_slow = true;
     group.campaign(1);
     assert_eq!(group.roles(), [Role::Candidate, Role::Follower, Role::Follower]);

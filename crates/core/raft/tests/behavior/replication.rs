@@ -1,15 +1,15 @@
 //! Tests for log replication and conflict resolution (paper, section 5.3).
 
 use bytes::Bytes;
-use raft::Limits;
 use raft::progress::ProgressState;
 use raft::{CORRECT, ProposeError, Restored, Rules};
+use raft::{Limits, RawNode};
 use types::raft::{AppendResult, HardState, LogIndex, MessageBody, MessageKind, Role};
 
-use super::group::{
-    Group, RawNode, append, append_matched, drain_messages, elect_leader, entries, entry,
-    hard_state, heartbeat, index, log_terms, message, new_node, peer, position, restored_log,
-    start, term,
+use super::group::{elect_leader, group_with_logs, group_with_rules};
+use crate::harness::{
+    Network, append, append_matched, drain_messages, entries, entry, hard_state, heartbeat, index,
+    log_terms, message, new_node, peer, position, restored_log, start, term,
 };
 
 /// Returns the idle leader of a three-peer group in term 1, with its no-op entry committed.
@@ -290,7 +290,7 @@ fn rejection_hint_is_last_possible_match() {
 /// Replicates the log `ours` to a follower whose log is `theirs`. Returns the number of rejected
 /// appends.
 fn count_rejections_until_synced(ours: &[u64], theirs: &[u64]) -> usize {
-    let mut group = Group::with_logs(&[ours, theirs, ours]);
+    let mut group = group_with_logs(&[ours, theirs, ours]);
     group.member(1).node.campaign();
     let mut rejections = 0;
     group.process_all_readys();
@@ -330,7 +330,7 @@ fn figure_7_followers_converge_to_leader_log() {
         &[1, 1, 1, 2, 2, 2, 3, 3, 3, 3, 3],
     ];
     for theirs in followers {
-        let mut group = Group::with_logs(&[ours, theirs, ours]);
+        let mut group = group_with_logs(&[ours, theirs, ours]);
         for id in [1, 2, 3] {
             let member = group.member(id);
             let at_term_seven = Restored {
@@ -401,7 +401,7 @@ fn duplicate_ack_is_ignored() {
 
 #[test]
 fn append_from_earlier_term_is_ignored() {
-    let mut group = Group::traced(3);
+    let mut group = Network::new(3);
     group.campaign(1);
     group.campaign(2);
     group.campaign(1);
@@ -417,7 +417,7 @@ fn append_from_earlier_term_is_ignored() {
 
 #[test]
 fn all_peers_apply_commands_in_log_order() {
-    let mut group = Group::traced(3);
+    let mut group = Network::new(3);
     group.campaign(1);
     group.propose(1, "one");
     group.campaign(2);
@@ -430,8 +430,8 @@ fn all_peers_apply_commands_in_log_order() {
 
 /// Returns a group in which the leader has committed a fully replicated entry, but the messages
 /// carrying the new commit index were lost.
-fn group_with_lost_commit(rules: &'static Rules) -> Group {
-    let mut group = Group::with_rules(3, rules);
+fn group_with_lost_commit(rules: &'static Rules) -> Network {
+    let mut group = group_with_rules(3, rules);
     group.campaign(1);
     group.member(1).node.propose(Bytes::from_static(b"word")).expect("propose failed");
     group.process_readys(1);
@@ -465,7 +465,7 @@ fn heartbeat_response_triggers_commit_index_resend() {
 
 #[test]
 fn lost_ack_is_recovered_by_next_heartbeat() {
-    let mut group = Group::traced(3);
+    let mut group = Network::new(3);
     group.campaign(1);
     group.drop_messages_of_kind(MessageKind::AppendResponse);
     group.propose(1, "word");
@@ -477,7 +477,7 @@ fn lost_ack_is_recovered_by_next_heartbeat() {
 
 #[test]
 fn heartbeat_does_not_commit_unacked_entries() {
-    let mut group = Group::traced(3);
+    let mut group = Network::new(3);
     group.campaign(1);
     group.isolate(1);
     for _ in 0..5 {
@@ -546,7 +546,7 @@ fn injected_rule_makes_deposed_leader_send_entries() {
 fn deposed_leader_sends_appends_only_with_injected_rule() {
     static KEEPS_SENDING: Rules = Rules { may_send_entries: |_, _| true, ..CORRECT };
     for (rules, appends) in [(&CORRECT, 0), (&KEEPS_SENDING, 2)] {
-        let mut group = Group::with_rules(3, rules);
+        let mut group = group_with_rules(3, rules);
         group.campaign(1);
         group.isolate(1);
         group.sent.clear();

@@ -1,16 +1,15 @@
 //! Tests for validating persisted state and resuming after a restart.
 
 use bytes::Bytes;
-use raft::{Config, ConfigError, Instrumentation, Instrumented, RawNode, Restored, Uninstrumented};
+use raft::{Config, ConfigError, RawNode, Restored};
 use types::codec::encode;
 use types::raft::{Entry, HardState, LogIndex, Message, Role};
 
-use super::group::{
-    Group, config, drain_outputs, elect_leader, entries, entry, hard_state, heartbeat, index,
-    message, new_node, peer, position, request_vote, request_vote_response, restored_log,
-    start_instrumented, term,
+use super::group::{drain_outputs, elect_leader};
+use crate::harness::{
+    Network, config, entries, entry, hard_state, heartbeat, index, message, new_node, peer,
+    position, request_vote, request_vote_response, restored_log, restored_snapshot, start, term,
 };
-use crate::harness::restored_snapshot;
 
 #[test]
 fn restart_restores_term_vote_and_log() {
@@ -29,7 +28,7 @@ fn first_ready_returns_unapplied_committed_entries() {
             applied: index(applied),
             ..restored_log(&[1, 1, 1])
         };
-        let mut node = start_instrumented(config(1, 1), state, Uninstrumented);
+        let mut node = start(config(1, 1), state);
         let committed = node.ready().map(|ready| {
             assert!(ready.entries.is_empty() && ready.hard_state.is_none());
             assert!(ready.messages.is_empty() && ready.messages_after_persist.is_empty());
@@ -53,7 +52,7 @@ fn restarted_peer_does_not_vote_twice() {
 
 #[test]
 fn restarted_candidate_ignores_earlier_votes() {
-    let mut group = Group::traced(3);
+    let mut group = Network::new(3);
     group.member(1).node.campaign();
     group.process_readys(1);
     while let Some(request) = group.in_transit.pop_front() {
@@ -66,7 +65,7 @@ fn restarted_candidate_ignores_earlier_votes() {
 
 #[test]
 fn committed_entries_survive_full_group_crash() {
-    let mut group = Group::traced(3);
+    let mut group = Network::new(3);
     group.campaign(1);
     group.propose(1, "one");
     group.propose(1, "two");
@@ -81,7 +80,7 @@ fn committed_entries_survive_full_group_crash() {
 
 #[test]
 fn lost_commit_index_is_recovered_from_leader() {
-    let mut group = Group::traced(3);
+    let mut group = Network::new(3);
     group.campaign(1);
     group.propose(1, "word");
     group.member(3).disk.hard_state.commit = LogIndex::ZERO;
@@ -102,7 +101,7 @@ fn new_region_starts_at_index_5_term_5() {
         ..Restored::default()
     };
     let starts = (1..=3).map(|id| (config(id, 3), region())).collect();
-    let mut group = Group::from_configs(starts);
+    let mut group = Network::from_initial_states(starts);
     assert_eq!(group.node(1).log().last(), position(5, 5));
     group.campaign(1);
     group.propose(1, "word");
@@ -114,7 +113,7 @@ fn new_region_starts_at_index_5_term_5() {
 #[test]
 fn same_seed_and_inputs_give_same_state() {
     let run = || {
-        let mut group = Group::traced(3);
+        let mut group = Network::new(3);
         group.campaign(1);
         group.propose(1, "word");
         group.member(2).node.advance_ticks(19);
@@ -125,25 +124,22 @@ fn same_seed_and_inputs_give_same_state() {
 }
 
 /// Elects a peer and proposes an entry. Returns the peer, its messages and its applied entries.
-fn run_as_leader<O: Instrumentation>(instrumentation: O) -> (RawNode<O>, Vec<Message>, Vec<Entry>) {
-    let mut node = start_instrumented(config(1, 3), restored_log(&[1]), instrumentation);
+fn run_as_leader(trace: bool) -> (RawNode, Vec<Message>, Vec<Entry>) {
+    let mut node = start(Config { trace, ..config(1, 3) }, restored_log(&[1]));
     elect_leader(&mut node);
     node.propose(Bytes::from_static(b"word")).expect("propose failed");
     let (messages, applied, facts) = drain_outputs(&mut node);
-    assert_eq!(facts.is_empty(), !instrumentation.is_tracing());
+    assert_eq!(facts.is_empty(), !trace);
     (node, messages, applied)
 }
 
 #[test]
 fn tracing_does_not_change_behavior() {
-    let (traced, messages, applied) = run_as_leader(Instrumented::TRACED);
-    let (untraced, untraced_sent, untraced_applied) = run_as_leader(Instrumented::default());
-    let (plain, sent, plain_applied) = run_as_leader(Uninstrumented);
-    assert_eq!((&messages, &applied), (&sent, &plain_applied));
-    assert_eq!((untraced_sent, untraced_applied), (sent, plain_applied));
-    assert_eq!(encode(traced.log()), encode(plain.log()));
-    assert_eq!(traced.hard_state(), plain.hard_state());
-    assert_eq!(encode(&untraced), encode(&plain), "serialized states differ");
+    let (traced, messages, applied) = run_as_leader(true);
+    let (untraced, untraced_messages, untraced_applied) = run_as_leader(false);
+    assert_eq!((messages, applied), (untraced_messages, untraced_applied));
+    assert_eq!(encode(traced.log()), encode(untraced.log()));
+    assert_eq!(traced.hard_state(), untraced.hard_state());
 }
 
 #[test]

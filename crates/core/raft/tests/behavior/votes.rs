@@ -1,11 +1,12 @@
 //! Tests for the voting rules (paper, sections 5.2 and 5.4.1).
 
-use raft::{CORRECT, Instrumented, Restored, Rules};
+use raft::{CORRECT, RawNode, Restored, Rules};
 use types::raft::{LogPosition, Role};
 
-use super::group::{
-    RawNode, config, drain_messages, drain_outputs, elect_leader, entries, hard_state, heartbeat,
-    message, new_node, peer, position, request_vote, request_vote_response, start_instrumented,
+use super::group::{drain_outputs, elect_leader};
+use crate::harness::{
+    config, drain_messages, entries, hard_state, heartbeat, message, new_node, peer, position,
+    request_vote, request_vote_response,
 };
 
 fn voter_with_state(term_num: u64, voted: u64, log: &[u64]) -> RawNode {
@@ -155,8 +156,8 @@ fn unsent_vote_survives_leader_contact_in_same_term() {
 #[test]
 fn injected_rule_replaces_correct_rule() {
     static NO_WAIT: Rules = Rules { is_own_vote_durable: |_, _| true, ..CORRECT };
-    let instrumentation = Instrumented { rules: &NO_WAIT, trace: false };
-    let at_startup = start_instrumented(config(1, 1), Restored::default(), instrumentation);
+    let at_startup =
+        RawNode::with_rules(config(1, 1), Restored::default(), &NO_WAIT).expect("failed to start");
     let mut while_running = new_node(1, 1, Restored::default());
     while_running.set_rules(&NO_WAIT);
     for mut node in [at_startup, while_running] {

@@ -34,6 +34,7 @@ pub(super) fn raw_node_start_persists_then_applies() {
 #[test]
 pub(super) fn raw_node_restart_returns_unapplied_entries() {
     let mut node = new_node(1, 1, restored_with(hard_state(1, 0, 1), &[1, 1]));
+    node.take_facts();
     let ready = node.ready().expect("no Ready");
     assert_eq!(ready, apply_only_ready(entries(&[1])));
     assert!(!ready.must_persist());

@@ -117,6 +117,7 @@ pub(super) fn raw_node_restart_from_snapshot_returns_later_entries() {
     restored.entries = vec![entry(3, 1)];
     restored.hard_state = hard_state(1, 0, 3);
     let mut node = start(config(1, 1), restored);
+    node.take_facts();
     let ready = node.ready().expect("no Ready");
     assert_eq!(ready, apply_only_ready(vec![entry(3, 1)]));
     node.applied(index(3));

@@ -1,6 +1,6 @@
 //! Tests for learners, which are non-voting members (thesis, section 4.2.1).
 
-use raft::{CORRECT, Instrumented, RawNode, Restored, Rules, TransferError};
+use raft::{CORRECT, RawNode, Restored, Rules, TransferError};
 use types::raft::{ConfState, MessageBody, Role};
 
 use crate::harness::{
@@ -60,7 +60,6 @@ fn learner_ack_does_not_count_toward_commit() {
 #[test]
 fn injected_quorum_rule_affects_only_learners() {
     static COUNTS_LEARNERS: Rules = Rules { counts_toward_quorum: |_| true, ..CORRECT };
-    let instrumentation = Instrumented { rules: &COUNTS_LEARNERS, trace: false };
     for (acks, commit) in [(vec![2], 1), (vec![3], 0), (vec![3, 4], 1)] {
         let restored = Restored {
             conf_state: Some(ConfState {
@@ -71,8 +70,8 @@ fn injected_quorum_rule_affects_only_learners() {
             }),
             ..Restored::default()
         };
-        let mut node = RawNode::with_instrumentation(config(1, 1), restored, instrumentation)
-            .expect("failed to start");
+        let mut node =
+            RawNode::with_rules(config(1, 1), restored, &COUNTS_LEARNERS).expect("failed to start");
         elect(&mut node, &[2]);
         drain_messages(&mut node);
         acknowledge_log(&mut node, &acks);

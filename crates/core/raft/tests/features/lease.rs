@@ -195,10 +195,9 @@ fn refusal_period_only_allows_repeating_same_term_vote() {
 fn injected_lease_rule_receives_drift_margin() {
     static CHECKS_MARGIN: raft::Rules =
         raft::Rules { holds_lease: |check| check.margin_us == 50_000, ..raft::CORRECT };
-    let (config, untraced) = (with_lease(config(1, 3)), raft::Instrumented::default());
-    let mut node = RawNode::with_instrumentation(config, Restored::default(), untraced)
-        .expect("failed to start");
-    node.set_rules(&CHECKS_MARGIN);
+    let mut node =
+        RawNode::with_rules(with_lease(config(1, 3)), Restored::default(), &CHECKS_MARGIN)
+            .expect("failed to start");
     node.set_clock(LEASE.refusal_us);
     elect_and_commit(&mut node, &[2, 3]);
     node.read_index(ReadId(7)).expect("read failed");

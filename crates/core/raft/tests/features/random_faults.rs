@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use raft::progress::ProgressState;
-use raft::{Config, Instrumentation, Lease, Limits, Restored, Uninstrumented};
+use raft::{CORRECT, Config, Lease, Limits, Restored, Rules};
 use rand_core::{Rng as _, SeedableRng};
 use rand_xoshiro::Xoshiro256StarStar;
 use types::id::PeerId;
@@ -25,8 +25,8 @@ const TICK_US: u64 = 100_000;
 /// Sets the clock drift: the fastest clock runs 1/25 (4%) faster than the slowest.
 const CLOCK_DRIFT_DIVISOR: u64 = 25;
 
-struct RandomFaults<O: Instrumentation> {
-    network: Network<O>,
+struct RandomFaults {
+    network: Network,
     rng: Xoshiro256StarStar,
     /// For each read, the highest commit index of any peer when the read started.
     min_read_index: BTreeMap<u64, u64>,
@@ -36,11 +36,11 @@ struct RandomFaults<O: Instrumentation> {
     now_us: u64,
 }
 
-impl<O: Instrumentation> RandomFaults<O> {
+impl RandomFaults {
     fn new(
         seed: u64,
         preset: Preset,
-        instrumentation: O,
+        rules: &'static Rules,
         configure: impl Fn(Config) -> Config,
     ) -> Self {
         let start = |id: u64| {
@@ -61,10 +61,7 @@ impl<O: Instrumentation> RandomFaults<O> {
             (configure(config), Restored::default())
         };
         Self {
-            network: Network::with_instrumentation(
-                (1..=PEER_COUNT).map(start).collect(),
-                instrumentation,
-            ),
+            network: Network::with_rules((1..=PEER_COUNT).map(start).collect(), rules),
             rng: Xoshiro256StarStar::seed_from_u64(seed),
             min_read_index: BTreeMap::new(),
             confirmed_reads: 0,
@@ -330,7 +327,7 @@ impl<O: Instrumentation> RandomFaults<O> {
     }
 }
 
-fn describe_member<O: Instrumentation>(member: &crate::harness::Member<O>) -> String {
+fn describe_member(member: &crate::harness::Member) -> String {
     let node = &member.node;
     format!(
         "{:?} {:?} {:?} leader {:?} last {} applied {} {:?} {:?}",
@@ -355,18 +352,18 @@ struct Totals {
 }
 
 fn run_seeds(seeds: Range<u64>, preset: Preset, configure: impl Fn(Config) -> Config) -> Totals {
-    run_seeds_instrumented(seeds, preset, Uninstrumented, configure)
+    run_seeds_with_rules(seeds, preset, &CORRECT, configure)
 }
 
-fn run_seeds_instrumented(
+fn run_seeds_with_rules(
     seeds: Range<u64>,
     preset: Preset,
-    instrumentation: impl Instrumentation,
+    rules: &'static Rules,
     configure: impl Fn(Config) -> Config,
 ) -> Totals {
     let mut totals = Totals::default();
     for seed in seeds {
-        let mut run = RandomFaults::new(seed, preset, instrumentation, &configure);
+        let mut run = RandomFaults::new(seed, preset, rules, &configure);
         for _ in 0..STEPS_PER_RUN {
             run.run_random_event();
         }
@@ -419,34 +416,32 @@ fn lease_reads_are_never_stale() {
 /// such bugs.
 mod injected_bugs {
     use raft::rules::{PersistCheck, Release};
-    use raft::{CORRECT, Instrumented, Rules};
 
     use super::*;
 
     /// Runs the random fault test with the buggy `rules`, starting at seed `first`, which is known
     /// to expose the bug. Later seeds are tried in case that one no longer does.
-    fn run_seeds_with_rules(
+    fn search_from_seed(
         first: u64,
         rules: &'static Rules,
         preset: Preset,
         configure: impl Fn(Config) -> Config,
     ) {
-        let instrumentation = Instrumented { rules, trace: false };
-        run_seeds_instrumented(first..first + 100 * SEED_COUNT, preset, instrumentation, configure);
+        run_seeds_with_rules(first..first + 100 * SEED_COUNT, preset, rules, configure);
     }
 
     #[test]
     #[should_panic(expected = "is below")]
     fn detects_read_confirmed_by_old_round() {
         static RULES: Rules = Rules { required_read_round: |round| round, ..CORRECT };
-        run_seeds_with_rules(31, &RULES, Preset::TinyKv, |config| config);
+        search_from_seed(31, &RULES, Preset::TinyKv, |config| config);
     }
 
     #[test]
     #[should_panic(expected = "is below")]
     fn detects_lease_that_never_expires() {
         static RULES: Rules = Rules { holds_lease: |check| check.until_us.is_some(), ..CORRECT };
-        run_seeds_with_rules(73, &RULES, Preset::TinyKv, |config| Config {
+        search_from_seed(73, &RULES, Preset::TinyKv, |config| Config {
             lease: Some(Lease { duration_us: 900_000, refusal_us: 1_000_000 }),
             ..config
         });
@@ -457,27 +452,27 @@ mod injected_bugs {
     fn detects_messages_sent_before_persisting() {
         static RULES: Rules =
             Rules { decide_message_release: |_: &PersistCheck| Release::Immediate, ..CORRECT };
-        run_seeds_with_rules(0, &RULES, Preset::TinyKv, |config| config);
+        search_from_seed(0, &RULES, Preset::TinyKv, |config| config);
     }
 
     #[test]
     #[should_panic]
     fn detects_learner_counted_in_quorum() {
         static RULES: Rules = Rules { counts_toward_quorum: |_| true, ..CORRECT };
-        run_seeds_with_rules(105, &RULES, Preset::TinyKv, |config| config);
+        search_from_seed(105, &RULES, Preset::TinyKv, |config| config);
     }
 
     #[test]
     #[should_panic]
     fn detects_joint_quorum_ignoring_outgoing_voters() {
         static RULES: Rules = Rules { joint_quorum_index: |incoming, _| incoming, ..CORRECT };
-        run_seeds_with_rules(3_462, &RULES, Preset::Etcd, |config| config);
+        search_from_seed(3_462, &RULES, Preset::Etcd, |config| config);
     }
 
     #[test]
     #[should_panic(expected = "no agreement")]
     fn detects_transfer_that_never_times_out() {
         static RULES: Rules = Rules { bugs: &[raft::Bug::TransferNeverAborted], ..CORRECT };
-        run_seeds_with_rules(2_275, &RULES, Preset::TinyKv, |config| config);
+        search_from_seed(2_275, &RULES, Preset::TinyKv, |config| config);
     }
 }

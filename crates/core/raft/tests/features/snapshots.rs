@@ -185,6 +185,7 @@ mod leader_side {
         node.report_snapshot(peer(9), true);
         let after: Vec<_> = node.progress().cloned().collect();
         assert_eq!(before, after);
+        node.take_facts();
         assert!(!node.has_ready());
     }
 
@@ -425,6 +426,7 @@ mod follower_side {
         let response = message(2, 1, 2, append_matched(11));
         assert_eq!(second.messages_after_persist, [response]);
         node.persisted(first.number);
+        node.take_facts();
         assert!(!node.has_ready(), "entry 11 is not persisted yet");
         node.persisted(second.number);
         node.applied(index(10));
@@ -594,6 +596,7 @@ mod follower_side {
         node.persisted(second.number);
         assert_eq!(node.log().persisted(), index(20));
         node.applied(index(20));
+        node.take_facts();
         assert!(!node.has_ready());
     }
 
@@ -684,6 +687,7 @@ mod restart {
     #[test]
     fn restart_does_not_return_snapshot_in_ready() {
         let mut node = start(config(1, 3), restored_snapshot(position(6, 1), VOTERS));
+        node.take_facts();
         assert!(!node.has_ready());
         assert_eq!(node.ready(), None);
     }

@@ -1,9 +1,6 @@
 //! Leadership transfer (thesis, section 3.10).
 
-use raft::{
-    CORRECT, Config, Instrumentation, Instrumented, ProposeError, RawNode, Restored, Rules,
-    TransferError,
-};
+use raft::{CORRECT, Config, ProposeError, RawNode, Restored, Rules, TransferError};
 use types::raft::{ConfState, MessageBody, MessageKind, Preset, Role, TransferEnd};
 
 use crate::harness::{
@@ -26,7 +23,7 @@ fn network_with_leader() -> Network {
     network
 }
 
-fn start_transfer<O: Instrumentation>(node: &mut RawNode<O>, target: u64) {
+fn start_transfer(node: &mut RawNode, target: u64) {
     node.transfer_leader(peer(target)).expect("transfer failed");
 }
 
@@ -180,7 +177,7 @@ fn removing_target_aborts_transfer() {
 #[test]
 fn transfer_end_is_reported_with_reason() {
     use types::raft::RaftFact::TransferEnded;
-    type Act = fn(&mut RawNode<Instrumented>);
+    type Act = fn(&mut RawNode);
     let ends: [(Act, TransferEnd); 4] = [
         (|node| node.advance_ticks(ELECTION_TICKS), TransferEnd::TimedOut),
         (|node| start_transfer(node, 1), TransferEnd::Canceled),
@@ -194,8 +191,7 @@ fn transfer_end_is_reported_with_reason() {
     ];
     for (trigger, end) in ends {
         let (config, disk) = (config(1, 3), Restored::default());
-        let mut node = RawNode::with_instrumentation(config, disk, Instrumented::TRACED)
-            .expect("failed to start");
+        let mut node = RawNode::new(config, disk).expect("failed to start");
         elect_and_commit(&mut node, &[2, 3]);
         start_transfer(&mut node, 2);
         trigger(&mut node);
@@ -338,8 +334,7 @@ fn re_elected_leader_has_no_pending_transfer() {
 fn injected_rule_accepts_proposals_during_transfer() {
     static ALWAYS: Rules = Rules { may_propose: |_| true, ..CORRECT };
     let (config, disk) = (config(1, 3), Restored::default());
-    let mut node =
-        RawNode::with_instrumentation(config, disk, Instrumented::TRACED).expect("failed to start");
+    let mut node = RawNode::new(config, disk).expect("failed to start");
     node.set_rules(&ALWAYS);
     elect_and_commit(&mut node, &[2, 3]);
     start_transfer(&mut node, 2);
@@ -386,7 +381,7 @@ fn follower_ignores_forwarded_transfer_request() {
 fn injected_rule_keeps_transfer_past_timeout() {
     static NEVER_ABORTS: Rules = Rules { bugs: &[raft::Bug::TransferNeverAborted], ..CORRECT };
     let starts = (1..=3).map(|id| (config(id, 3), Restored::default()));
-    let mut network = Network::with_instrumentation(starts.collect(), Instrumented::TRACED);
+    let mut network = Network::from_initial_states(starts.collect());
     network.node_mut(1).set_rules(&NEVER_ABORTS);
     network.campaign(1);
     network.isolate(3);

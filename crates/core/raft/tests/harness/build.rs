@@ -1,7 +1,7 @@
 //! Builders for test configurations, entries and messages.
 
 use bytes::Bytes;
-use raft::{Config, Instrumentation, RawNode, ReadState, Ready, Restored};
+use raft::{Config, RawNode, ReadState, Ready, Restored};
 use types::id::PeerId;
 use types::raft::{
     AppendResult, ConfChange, ConfState, Entry, EntryKind, HardState, LogIndex, LogPosition,
@@ -180,7 +180,7 @@ pub(crate) struct Drained {
 }
 
 /// Processes all Readys of one peer, persisting and applying them immediately.
-pub(crate) fn drain_readys<O: Instrumentation>(node: &mut RawNode<O>) -> Drained {
+pub(crate) fn drain_readys(node: &mut RawNode) -> Drained {
     let mut taken = Drained::default();
     while let Some(ready) = node.ready() {
         node.persisted(ready.number);
@@ -200,24 +200,19 @@ pub(crate) fn drain_readys<O: Instrumentation>(node: &mut RawNode<O>) -> Drained
 }
 
 /// Like [`drain_readys`], but returns only the messages.
-pub(crate) fn drain_messages<O: Instrumentation>(node: &mut RawNode<O>) -> Vec<Message> {
+pub(crate) fn drain_messages(node: &mut RawNode) -> Vec<Message> {
     drain_readys(node).messages
 }
 
 /// Delivers a message to the peer. Panics if the peer rejects it.
-pub(crate) fn step<O: Instrumentation>(
-    node: &mut RawNode<O>,
-    from: u64,
-    term_num: u64,
-    body: MessageBody,
-) {
+pub(crate) fn step(node: &mut RawNode, from: u64, term_num: u64, body: MessageBody) {
     let to = node.id().get();
     node.step(message(from, to, term_num, body)).expect("step failed");
 }
 
 /// Elects a standalone peer as leader of its next term, with the votes of `voters`. Its first
 /// messages as leader are left in its next Ready.
-pub(crate) fn elect<O: Instrumentation>(node: &mut RawNode<O>, voters: &[u64]) {
+pub(crate) fn elect(node: &mut RawNode, voters: &[u64]) {
     node.campaign();
     drain_messages(node);
     let term_num = node.term().get();
@@ -228,7 +223,7 @@ pub(crate) fn elect<O: Instrumentation>(node: &mut RawNode<O>, voters: &[u64]) {
 }
 
 /// Like [`elect`], but `voters` also acknowledge the leader's log, which commits it.
-pub(crate) fn elect_and_commit<O: Instrumentation>(node: &mut RawNode<O>, voters: &[u64]) {
+pub(crate) fn elect_and_commit(node: &mut RawNode, voters: &[u64]) {
     elect(node, voters);
     drain_messages(node);
     acknowledge_log(node, voters);
@@ -236,7 +231,7 @@ pub(crate) fn elect_and_commit<O: Instrumentation>(node: &mut RawNode<O>, voters
 }
 
 /// Delivers an acknowledgment of the leader's whole log from each of `followers`.
-pub(crate) fn acknowledge_log<O: Instrumentation>(node: &mut RawNode<O>, followers: &[u64]) {
+pub(crate) fn acknowledge_log(node: &mut RawNode, followers: &[u64]) {
     let (term_num, last) = (node.term().get(), node.log().last_index().get());
     for &follower in followers {
         step(node, follower, term_num, append_matched(last));
@@ -244,12 +239,12 @@ pub(crate) fn acknowledge_log<O: Instrumentation>(node: &mut RawNode<O>, followe
 }
 
 /// The term of each entry in a peer's log.
-pub(crate) fn log_terms<O: Instrumentation>(node: &RawNode<O>) -> Vec<u64> {
+pub(crate) fn log_terms(node: &RawNode) -> Vec<u64> {
     let log = node.log();
     log.entries(log.first_index(), log.last_index()).map(|entry| entry.term.get()).collect()
 }
 
-pub(crate) fn log_entries<O: Instrumentation>(node: &RawNode<O>) -> Vec<Entry> {
+pub(crate) fn log_entries(node: &RawNode) -> Vec<Entry> {
     let log = node.log();
     log.entries(log.first_index(), log.last_index()).cloned().collect()
 }

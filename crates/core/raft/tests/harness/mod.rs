@@ -1,15 +1,12 @@
 //! An in-memory network of peers that delivers messages in order until none are left.
 //!
 //! Entries are persisted and applied immediately, unless a test slows down a disk or delays
-//! applying. Peers are `Uninstrumented` by default.
+//! applying.
 
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 
 use bytes::Bytes;
-use raft::{
-    Config, Instrumentation, RawNode, ReadState, Ready, Restored, Uninstrumented,
-    decode_conf_change,
-};
+use raft::{CORRECT, Config, RawNode, ReadState, Ready, Restored, Rules, decode_conf_change};
 use types::raft::{
     ConfChange, Entry, EntryKind, LogIndex, LogPosition, Message, MessageBody, MessageKind,
     RaftFact, ReadId, Role, Snapshot, Term,
@@ -24,7 +21,7 @@ pub(crate) use build::*;
 const MAX_MESSAGES: usize = 50_000;
 
 /// Applies entries, including membership changes, and reports them as applied.
-pub(crate) fn apply_entries<O: Instrumentation>(node: &mut RawNode<O>, entries: &[Entry]) {
+pub(crate) fn apply_entries(node: &mut RawNode, entries: &[Entry]) {
     for entry in entries {
         if let Some(change) = decode_conf_change(entry) {
             // Ignore the error: every peer rejects an invalid change in the same way.
@@ -34,9 +31,9 @@ pub(crate) fn apply_entries<O: Instrumentation>(node: &mut RawNode<O>, entries: 
     }
 }
 
-pub(crate) struct Member<O: Instrumentation = Uninstrumented> {
+pub(crate) struct Member {
     pub(crate) config: Config,
-    pub(crate) node: RawNode<O>,
+    pub(crate) node: RawNode,
     /// The persisted state, which survives a crash.
     pub(crate) disk: Restored,
     pub(crate) applied: Vec<Entry>,
@@ -53,12 +50,11 @@ pub(crate) struct Member<O: Instrumentation = Uninstrumented> {
     pub(crate) auto_snapshot: bool,
 }
 
-impl<O: Instrumentation> Member<O> {
-    fn new(config: Config, restored: Restored, instrumentation: O) -> Self {
+impl Member {
+    fn new(config: Config, restored: Restored, rules: &'static Rules) -> Self {
         let disk = restored.clone();
         Self {
-            node: RawNode::with_instrumentation(config.clone(), restored, instrumentation)
-                .expect("failed to start"),
+            node: RawNode::with_rules(config.clone(), restored, rules).expect("failed to start"),
             config,
             disk,
             applied: Vec::new(),
@@ -110,15 +106,15 @@ impl<O: Instrumentation> Member<O> {
     }
 }
 
-pub(crate) struct Network<O: Instrumentation = Uninstrumented> {
-    pub(crate) members: BTreeMap<u64, Member<O>>,
+pub(crate) struct Network {
+    pub(crate) members: BTreeMap<u64, Member>,
     pub(crate) in_transit: VecDeque<Message>,
     /// Every message sent so far, including lost ones.
     pub(crate) sent: Vec<Message>,
     cuts: BTreeSet<(u64, u64)>,
     ignored: BTreeSet<MessageKind>,
     leaders: BTreeMap<Term, BTreeSet<u64>>,
-    instrumentation: O,
+    rules: &'static Rules,
 }
 
 impl Network {
@@ -133,18 +129,13 @@ impl Network {
     }
 
     pub(crate) fn from_initial_states(starts: Vec<(Config, Restored)>) -> Self {
-        Self::with_instrumentation(starts, Uninstrumented)
+        Self::with_rules(starts, &CORRECT)
     }
-}
 
-impl<O: Instrumentation> Network<O> {
-    pub(crate) fn with_instrumentation(
-        starts: Vec<(Config, Restored)>,
-        instrumentation: O,
-    ) -> Self {
+    pub(crate) fn with_rules(starts: Vec<(Config, Restored)>, rules: &'static Rules) -> Self {
         let members = starts.into_iter().map(|(config, restored)| {
             let id = config.id.get();
-            (id, Member::new(config, restored, instrumentation))
+            (id, Member::new(config, restored, rules))
         });
         Self {
             members: members.collect(),
@@ -153,7 +144,7 @@ impl<O: Instrumentation> Network<O> {
             cuts: BTreeSet::new(),
             ignored: BTreeSet::new(),
             leaders: BTreeMap::new(),
-            instrumentation,
+            rules,
         }
     }
 
@@ -162,18 +153,18 @@ impl<O: Instrumentation> Network<O> {
     pub(crate) fn add_empty_peer(&mut self, id: u64) {
         let any = self.members.values().next().expect("unknown peer");
         let config = Config { id: peer(id), seed: id, ..any.config.clone() };
-        self.members.insert(id, Member::new(config, Restored::default(), self.instrumentation));
+        self.members.insert(id, Member::new(config, Restored::default(), self.rules));
     }
 
-    pub(crate) fn node(&self, id: u64) -> &RawNode<O> {
+    pub(crate) fn node(&self, id: u64) -> &RawNode {
         &self.members[&id].node
     }
 
-    pub(crate) fn node_mut(&mut self, id: u64) -> &mut RawNode<O> {
+    pub(crate) fn node_mut(&mut self, id: u64) -> &mut RawNode {
         &mut self.member(id).node
     }
 
-    pub(crate) fn member(&mut self, id: u64) -> &mut Member<O> {
+    pub(crate) fn member(&mut self, id: u64) -> &mut Member {
         self.members.get_mut(&id).expect("unknown peer")
     }
 
@@ -215,7 +206,7 @@ impl<O: Instrumentation> Network<O> {
         // A host writes the applied index and the commit index together.
         let hard_state = &mut member.disk.hard_state;
         hard_state.commit = hard_state.commit.max(member.disk.applied);
-        let mut next = Member::new(member.config, member.disk, self.instrumentation);
+        let mut next = Member::new(member.config, member.disk, self.rules);
         next.is_slow = member.is_slow;
         next.defers_apply = member.defers_apply;
         next.auto_snapshot = member.auto_snapshot;
@@ -404,7 +395,7 @@ impl<O: Instrumentation> Network<O> {
     }
 
     pub(crate) fn commit_indexes(&self) -> Vec<u64> {
-        let commit = |m: &Member<O>| m.node.commit().get();
+        let commit = |m: &Member| m.node.commit().get();
         self.members.values().map(commit).collect()
     }
 

@@ -1,7 +1,7 @@
 //! The notation of the transcripts. `3@T2` is the entry at index 3, from term 2.
 
 use raft::progress::Progress;
-use raft::{Instrumented, RawNode, decode_conf_change};
+use raft::{RawNode, decode_conf_change};
 use types::id::PeerId;
 use types::raft::{
     AppendResult, ConfState, Entry, EntryKind, Message, MessageBody, RaftFact, Role, RoleReason,
@@ -104,7 +104,7 @@ pub(super) fn fact(fact: &RaftFact) -> Option<String> {
     })
 }
 
-pub(super) fn status(node: &RawNode<Instrumented>) -> String {
+pub(super) fn status(node: &RawNode) -> String {
     format!(
         "{} {} in {}: last={} commit={} applied={} {}",
         node.id(),
@@ -117,7 +117,7 @@ pub(super) fn status(node: &RawNode<Instrumented>) -> String {
     )
 }
 
-pub(super) fn log(node: &RawNode<Instrumented>) -> String {
+pub(super) fn log(node: &RawNode) -> String {
     let log = node.log();
     let entries = list(log.entries(log.first_index(), log.last_index()).map(entry));
     if log.truncated().index.get() == 0 {

@@ -2,7 +2,7 @@
 
 use std::error::Error;
 
-use raft::{Instrumented, Restored};
+use raft::Restored;
 use types::raft::{Preset, ReadId, SingleChange, Transition};
 
 use super::format;
@@ -48,14 +48,14 @@ pub(super) enum Command {
 }
 
 pub(super) struct Runner {
-    network: Network<Instrumented>,
+    network: Network,
     /// The output of the current command.
     lines: Vec<String>,
 }
 
 impl Default for Runner {
     fn default() -> Self {
-        let network = Network::with_instrumentation(Vec::new(), Instrumented::TRACED);
+        let network = Network::from_initial_states(Vec::new());
         Self { network, lines: Vec::new() }
     }
 }
@@ -132,7 +132,7 @@ impl Runner {
             .find(|preset| preset.name() == name)
             .ok_or_else(|| format!("unknown preset {name}"))?;
         let peers = (1..=voters).map(|id| (preset_config(preset, id, voters), Restored::default()));
-        self.network = Network::with_instrumentation(peers.collect(), Instrumented::TRACED);
+        self.network = Network::from_initial_states(peers.collect());
         Ok(())
     }
 

@@ -13,7 +13,6 @@ use types::{
 };
 
 use super::{Peer, PeerContext, guard::GuardedStep};
-use crate::Bug;
 
 impl Peer {
     /// Starts an admin command. Returns [`AdminState::Pending`] if it completes asynchronously.
@@ -65,9 +64,7 @@ impl Peer {
         match *step {
             // Nothing shows yet that the leader can use a store that the scheduler chose, and an
             // unusable voter enlarges the quorum (thesis, section 4.2.1).
-            OperatorStep::AddPeer { peer }
-                if is_automatic && !self.rules.injects(Bug::VoterAddedWithoutCatchingUp) =>
-            {
+            OperatorStep::AddPeer { peer } if is_automatic => {
                 self.run_operator_step(&OperatorStep::AddLearner { peer }, None, ctx)
             }
             OperatorStep::TransferLeader { to } => {

@@ -16,7 +16,7 @@ use types::{
 };
 
 use super::{Effect, Peer, PeerContext, decode_proposal, decode_request};
-use crate::{Bug, apply, data::Data, rows::PeerState, sessions::Sessions};
+use crate::{apply, data::Data, rows::PeerState, sessions::Sessions};
 
 /// How long the leader waits for all replicas to be ready, in minimum election timeouts.
 const CHECK_ELECTION_TIMEOUTS: u64 = ClockRate::MAX_DRIFT_FACTOR;
@@ -327,9 +327,7 @@ impl Peer {
                 continue;
             }
             reached = entry.index;
-            if let Some(request) = decode_request(entry)
-                && !self.rules.injects(Bug::MergeWithoutCatchingUp)
-            {
+            if let Some(request) = decode_request(entry) {
                 // A rejected command has no effect, as on the peers that applied it from the log.
                 apply::execute_request_once(
                     self.rules,
@@ -363,9 +361,7 @@ impl Peer {
         );
         assert!(self.is_blocked, "{} continued before it absorbed {}", self.region.id, source.id);
         self.data.absorb(data);
-        if !self.rules.injects(Bug::MergeWithoutSessions) {
-            self.sessions.absorb(sessions);
-        }
+        self.sessions.absorb(sessions);
         self.region.start = source.start.clone();
         // Among overlapping regions, the higher `version` must always be the newer one.
         let frozen_version = source.epoch.version.saturating_add(1);

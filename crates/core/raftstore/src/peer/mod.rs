@@ -27,10 +27,11 @@ mod usable;
 
 use std::collections::VecDeque;
 
-use raft::{Instrumented, RawNode, Ready};
+use raft::{RawNode, Ready};
 use serde::Serialize;
 use types::{
     codec,
+    disk::{Row, RowKey, RowOp},
     event::EventId,
     id::{ClientId, PeerId, RegionId},
     io::{Output, StoreOptions},
@@ -170,7 +171,7 @@ pub(crate) struct Peer {
     pub(crate) meta: PeerMeta,
     #[serde(skip)]
     pub(crate) rules: &'static Rules,
-    pub(crate) raft: RawNode<Instrumented>,
+    pub(crate) raft: RawNode,
     pub(crate) storage: PeerStorage,
     pub(crate) data: Data,
     pub(crate) sessions: Sessions,
@@ -232,7 +233,7 @@ impl Peer {
     pub(crate) fn new(
         meta: PeerMeta,
         rules: &'static Rules,
-        raft: RawNode<Instrumented>,
+        raft: RawNode,
         state: InitialState,
         applied: LogIndex,
         ticks: u64,
@@ -374,15 +375,19 @@ impl Peer {
     }
 
     /// Adds `ops` to the next write as a barrier, which blocks the peer until they are durable.
-    pub(crate) fn stage_barrier(&mut self, ops: Vec<types::disk::RowOp>, ctx: &PeerContext<'_>) {
+    pub(crate) fn stage_barrier(&mut self, ops: Vec<RowOp>, ctx: &PeerContext<'_>) {
         self.storage.stage_barrier(self.applied, ops, ctx.cause);
         self.is_blocked = true;
     }
 
     /// Returns the row operations that flush all applied data.
-    fn flush_all(&mut self) -> Vec<types::disk::RowOp> {
+    fn flush_all(&mut self) -> Vec<RowOp> {
         let ops = self.take_dirty_rows();
-        self.storage.flush_ops(self.applied, ops, Bug::RegionChangeWithoutAppliedIndex)
+        let mut ops = self.storage.flush_ops(self.applied, ops);
+        if self.rules.injects(Bug::RegionChangeWithoutAppliedIndex) {
+            ops.retain(|op| !matches!(op, RowOp::Put(Row { key: RowKey::ApplyState { .. }, .. })));
+        }
+        ops
     }
 
     /// Removes and returns the pending request with the lowest log index, if that index is at most
@@ -399,9 +404,7 @@ impl Peer {
     pub(crate) fn fail_pending_requests(&mut self, to: LogIndex, ctx: &mut PeerContext<'_>) {
         let region = self.region.id;
         while let Some((_, id)) = self.pop_pending_request(to) {
-            if !self.rules.injects(Bug::ProposalsDroppedOnDestroy) {
-                ctx.reject_request(id, ReplyError::Undetermined { region });
-            }
+            ctx.reject_request(id, ReplyError::Undetermined { region });
         }
     }
 

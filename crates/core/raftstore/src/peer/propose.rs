@@ -115,14 +115,11 @@ impl Peer {
     /// A region that is frozen for a merge serves nothing, not even reads, because the target may
     /// already be accepting writes for its keys.
     pub(super) fn may_serve(&self) -> bool {
-        self.merge.prepared.is_none() || self.rules.injects(Bug::MergeSourceKeepsServing)
+        self.merge.prepared.is_none()
     }
 
     pub(super) fn not_leader_error(&self, leader: Option<PeerId>) -> ReplyError {
-        let mut leader = leader.and_then(|id| self.region.peer(id));
-        if self.rules.injects(Bug::LeaderHintMissing) {
-            leader = None;
-        }
+        let leader = leader.and_then(|id| self.region.peer(id));
         ReplyError::NotLeader { region: self.region.id, leader }
     }
 

@@ -15,16 +15,6 @@ use super::{ElectionTimer, Peer, PeerContext};
 use crate::Bug;
 
 impl Peer {
-    /// Sets Raft's clock to `now_us` and, unless the peer is hibernating, ticks Raft up to `ticks`.
-    pub(crate) fn advance_clock(&mut self, ticks: u64, now_us: u64) {
-        self.raft.set_clock(now_us);
-        let elapsed = ticks.saturating_sub(self.ticked);
-        self.ticked = self.ticked.max(ticks);
-        if elapsed > 0 && !self.is_hibernating() {
-            self.raft.advance_ticks(u32::try_from(elapsed).unwrap_or(u32::MAX));
-        }
-    }
-
     /// Processes all pending Readys, unless the peer is blocked on a barrier.
     ///
     /// # Errors
@@ -112,6 +102,63 @@ impl Peer {
         self.apply_committed_entries(&std::mem::take(&mut ready.committed), ctx)
     }
 
+    /// Returns the peer's row operations for the next write. If `flush` is set, they include the
+    /// applied data that is not yet on disk.
+    pub(crate) fn prepare_write(&mut self, flush: bool, event: EventId) -> Vec<RowOp> {
+        let is_behind = self.applied > self.storage.apply_state().applied;
+        let has_changes = is_behind || self.storage.has_unflushed_compaction();
+        let should_flush = flush && !self.is_blocked && has_changes;
+        let flush = should_flush.then(|| (self.applied, self.take_dirty_rows()));
+        let Some((ops, in_flight)) = self.storage.build_write(flush, event) else {
+            return Vec::new();
+        };
+        assert!(self.in_flight.is_none(), "{}: a write is already in flight", self.region.id);
+        self.in_flight = Some(in_flight);
+        ops
+    }
+
+    /// Handles completion of the in-flight write and sends the messages held back for it.
+    ///
+    /// # Errors
+    ///
+    /// See [`Peer::process_readys`].
+    pub(crate) fn on_durable(&mut self, ctx: &mut PeerContext<'_>) -> Result<(), Stop> {
+        let Some(mut in_flight) = self.in_flight.take() else {
+            return Ok(());
+        };
+        ctx.cause = in_flight.cause;
+        assert!(
+            self.is_blocked || !in_flight.is_barrier,
+            "{}: the peer continued to {} before its barrier was durable",
+            self.region.id,
+            self.applied
+        );
+        if in_flight.number > 0 {
+            self.raft.persisted(in_flight.number);
+        }
+        self.send_messages(&mut in_flight.messages, ctx);
+        if let Some(to) = in_flight.flushes.filter(|to| *to > self.flushed) {
+            self.flushed = to;
+            ctx.push_fact(self.region.id, FactBody::Flushed { to });
+        }
+        if in_flight.is_barrier && !self.install_next_batch(ctx) {
+            self.is_blocked = false;
+            self.finish_install(ctx);
+            self.apply_queued_entries(ctx)?;
+        }
+        self.process_readys(ctx)
+    }
+
+    /// Sets Raft's clock to `now_us` and, unless the peer is hibernating, ticks Raft up to `ticks`.
+    pub(crate) fn advance_clock(&mut self, ticks: u64, now_us: u64) {
+        self.raft.set_clock(now_us);
+        let elapsed = ticks.saturating_sub(self.ticked);
+        self.ticked = self.ticked.max(ticks);
+        if elapsed > 0 && !self.is_hibernating() {
+            self.raft.advance_ticks(u32::try_from(elapsed).unwrap_or(u32::MAX));
+        }
+    }
+
     /// Sends the messages of a Ready that writes nothing. The messages are held back only if the
     /// in-flight write contains earlier Readys or creates the peer.
     fn send_after_in_flight_write(
@@ -188,57 +235,10 @@ impl Peer {
         ctx.push_fact(self.region.id, body);
     }
 
-    /// Returns the peer's row operations for the next write. If `flush` is set, they include the
-    /// applied data that is not yet on disk.
-    pub(crate) fn prepare_write(&mut self, flush: bool, event: EventId) -> Vec<RowOp> {
-        let is_behind = self.applied > self.storage.apply_state().applied;
-        let has_changes = is_behind || self.storage.has_unflushed_compaction();
-        let should_flush = flush && !self.is_blocked && has_changes;
-        let flush = should_flush.then(|| (self.applied, self.take_dirty_rows()));
-        let Some((ops, in_flight)) = self.storage.build_write(flush, event) else {
-            return Vec::new();
-        };
-        assert!(self.in_flight.is_none(), "{}: a write is already in flight", self.region.id);
-        self.in_flight = Some(in_flight);
-        ops
-    }
-
     pub(super) fn take_dirty_rows(&mut self) -> Vec<RowOp> {
         let mut ops = self.data.flush();
         ops.extend(self.sessions.flush(self.region.id));
         ops
-    }
-
-    /// Handles completion of the in-flight write and sends the messages held back for it.
-    ///
-    /// # Errors
-    ///
-    /// See [`Peer::process_readys`].
-    pub(crate) fn on_durable(&mut self, ctx: &mut PeerContext<'_>) -> Result<(), Stop> {
-        let Some(mut in_flight) = self.in_flight.take() else {
-            return Ok(());
-        };
-        ctx.cause = in_flight.cause;
-        assert!(
-            self.is_blocked || !in_flight.is_barrier,
-            "{}: the peer continued to {} before its barrier was durable",
-            self.region.id,
-            self.applied
-        );
-        if in_flight.number > 0 {
-            self.raft.persisted(in_flight.number);
-        }
-        self.send_messages(&mut in_flight.messages, ctx);
-        if let Some(to) = in_flight.flushes.filter(|to| *to > self.flushed) {
-            self.flushed = to;
-            ctx.push_fact(self.region.id, FactBody::Flushed { to });
-        }
-        if in_flight.is_barrier && !self.install_next_batch(ctx) {
-            self.is_blocked = false;
-            self.finish_install(ctx);
-            self.apply_queued_entries(ctx)?;
-        }
-        self.process_readys(ctx)
     }
 
     /// Whether the peer has Raft state, applied data or a compaction that still needs a disk write.

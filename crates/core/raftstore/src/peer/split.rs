@@ -8,9 +8,44 @@ use types::{
 };
 
 use super::{Child, Effect, Peer, PeerContext};
-use crate::{Bug, rows::PeerState, rules::SplitCheck, sessions::Sessions};
+use crate::{rows::PeerState, rules::SplitCheck};
 
 impl Peer {
+    /// Applies a committed split. This region keeps the keys below the split key, and the new
+    /// region gets the rest. The new region inherits the sessions and has peers on the same stores.
+    pub(super) fn apply_split(&mut self, split: &Split, ctx: &mut PeerContext<'_>) {
+        // Another command may have changed the region since the split was proposed. Every replica
+        // then skips the split, because all apply the same log.
+        if !self.can_split(split) {
+            return;
+        }
+        let before = self.region.clone();
+        // Report the pre-split hash. It equals the sum of the two regions' hashes, which the
+        // invariant checker can verify.
+        self.report_data_hash(self.applied.prev(), ctx);
+        let mut ops = self.flush_all();
+        let new_region = self.child_region(split);
+        let conf_state = self.child_conf_state(split);
+        self.region.end = split.key.clone();
+        self.region.epoch.version += 1;
+        let child = Child {
+            region: new_region,
+            conf_state,
+            data: self.data.split_off(&split.key),
+            sessions: self.sessions.clone(),
+            campaigns: self.raft.role() == types::raft::Role::Leader,
+        };
+        let state = self.region_state(PeerState::Normal);
+        ops.push(self.storage.region_state_op(state));
+        self.stage_barrier(ops, ctx);
+        self.report_applied(ctx);
+        self.report_region_change(RegionChange::Split, ctx);
+        self.tasks.schedule_heartbeat_now();
+        let after = self.region.clone();
+        ctx.effects.push(Effect::RegionUpdated { before, after });
+        ctx.effects.push(Effect::Split(Box::new(child)));
+    }
+
     /// Whether a split is valid: it must have the region's current epoch, a key inside the region,
     /// and IDs for the new region and its peers. Splitting at the start key would leave an empty
     /// region. A region in a joint configuration cannot split.
@@ -30,45 +65,6 @@ impl Peer {
         });
         let is_region_stable = split.epoch == region.epoch && !self.raft.conf_state().is_joint();
         is_region_stable && is_inside && has_valid_peer_ids && has_valid_region_id
-    }
-
-    /// Applies a committed split. This region keeps the keys below the split key, and the new
-    /// region gets the rest. The new region inherits the sessions and has peers on the same stores.
-    pub(super) fn apply_split(&mut self, split: &Split, ctx: &mut PeerContext<'_>) {
-        // Another command may have changed the region since the split was proposed. Every replica
-        // then skips the split, because all apply the same log.
-        if !self.can_split(split) {
-            return;
-        }
-        let before = self.region.clone();
-        // Report the pre-split hash. It equals the sum of the two regions' hashes, which the
-        // invariant checker can verify.
-        self.report_data_hash(self.applied.prev(), ctx);
-        let mut ops = self.flush_all();
-        let new_region = self.child_region(split);
-        let conf_state = self.child_conf_state(split);
-        self.region.end = split.key.clone();
-        self.region.epoch.version += 1;
-        let mut sessions = self.sessions.clone();
-        if self.rules.injects(Bug::SplitWithoutSessions) {
-            sessions = Sessions::default();
-        }
-        let child = Child {
-            region: new_region,
-            conf_state,
-            data: self.data.split_off(&split.key),
-            sessions,
-            campaigns: self.raft.role() == types::raft::Role::Leader,
-        };
-        let state = self.region_state(PeerState::Normal);
-        ops.push(self.storage.region_state_op(state));
-        self.stage_barrier(ops, ctx);
-        self.report_applied(ctx);
-        self.report_region_change(RegionChange::Split, ctx);
-        self.tasks.schedule_heartbeat_now();
-        let after = self.region.clone();
-        ctx.effects.push(Effect::RegionUpdated { before, after });
-        ctx.effects.push(Effect::Split(Box::new(child)));
     }
 
     fn child_region(&self, split: &Split) -> Region {

@@ -97,6 +97,128 @@ pub(crate) struct PeerStorage {
 }
 
 impl PeerStorage {
+    /// Adds a Ready to the next write. `entries` overwrite the log starting at their first index.
+    /// `messages` are held until the write is durable.
+    pub(crate) fn add_ready(
+        &mut self,
+        number: u64,
+        hard_state: Option<HardState>,
+        entries: Vec<Entry>,
+        messages: &mut Vec<Message>,
+        event: EventId,
+    ) {
+        self.assert_next_ready(number);
+        let pending = &mut self.pending;
+        if pending.number == 0 {
+            pending.cause = event;
+        }
+        pending.number = number;
+        pending.messages.append(messages);
+        if let Some(new) = hard_state {
+            let old = self.hard_state;
+            assert!(new.term >= old.term, "{}: {new:?} overwrites {old:?}", self.region);
+            pending.vote |= new.term != old.term || new.vote != old.vote;
+            self.hard_state = new;
+        }
+        let (Some(first), Some(last)) = (entries.first(), entries.last()) else {
+            return;
+        };
+        assert!(
+            first.index <= self.last.index.next() && first.index > self.apply.truncated.index,
+            "{}: a Ready appends at {} to a log of ({}, {}]",
+            self.region,
+            first.index,
+            self.apply.truncated.index,
+            self.last.index
+        );
+        self.last.index = last.index;
+        if !self.rules.injects(Bug::LastTermNotUpdated) {
+            self.last.term = last.term;
+        }
+        let keep = pending.entries.partition_point(|entry| entry.index < first.index);
+        pending.entries.truncate(keep);
+        pending.entries.extend(entries);
+    }
+
+    /// Returns the row operations for all batched changes, or `None` if there is nothing to write.
+    /// If `flush` is given, its applied index and data are written atomically with the Raft state,
+    /// so the applied index on disk never exceeds the commit index.
+    pub(crate) fn build_write(
+        &mut self,
+        flush: Option<(LogIndex, Vec<RowOp>)>,
+        event: EventId,
+    ) -> Option<(Vec<RowOp>, InFlight)> {
+        let mut pending = std::mem::take(&mut self.pending);
+        // Several Readys are merged into one write. If the term changed between them, the earlier
+        // term's state is never persisted, so the messages that depend on it must not be sent.
+        let term = self.hard_state.term;
+        pending.messages.retain(|message| message.term >= term);
+        let has_no_ready = pending.number == 0;
+        let is_barrier = pending.barrier.is_some();
+        let mut ops = pending.rows;
+        let mut flushes = flush.as_ref().map(|(applied, _)| *applied);
+        if let Some(barrier) = pending.barrier {
+            ops.extend(barrier.ops);
+            flushes = flushes.max(Some(barrier.applied));
+        }
+        let has_entries = !pending.entries.is_empty();
+        if has_entries {
+            self.push_log_ops(pending.entries, &mut ops);
+        }
+        let is_above_commit = flushes > Some(self.written_commit);
+        if has_entries || pending.vote || is_barrier || is_above_commit {
+            ops.push(self.raft_state_op());
+            self.written_commit = self.hard_state.commit;
+        }
+        if let Some((applied, data)) = flush {
+            assert!(
+                applied <= self.last.index && applied <= self.written_commit,
+                "{}: a flush of {applied} with last index {} and commit {}",
+                self.region,
+                self.last.index,
+                self.written_commit
+            );
+            ops.extend(self.flush_ops(applied, data));
+        }
+        if ops.is_empty() && has_no_ready {
+            return None;
+        }
+        let in_flight = InFlight {
+            creates: false,
+            number: pending.number,
+            messages: pending.messages,
+            flushes,
+            cause: if has_no_ready && !is_barrier { event } else { pending.cause },
+            is_barrier,
+        };
+        Some((ops, in_flight))
+    }
+
+    fn push_log_ops(&mut self, entries: Vec<Entry>, ops: &mut Vec<RowOp>) {
+        let region = self.region;
+        let first = entries[0].index;
+        let last = entries[entries.len() - 1].index;
+        // Otherwise the store could not load the row after a restart.
+        assert_eq!(
+            last.since(first) + 1,
+            entries.len() as u64,
+            "{region}: entries {first} to {last} have a gap"
+        );
+        assert_eq!(last, self.last.index, "{region}: the log row must end the log");
+        let from =
+            if self.rules.injects(Bug::StaleEntriesNotDeleted) { last.next() } else { first };
+        if self.runs.last().is_some_and(|last| *last >= from) {
+            self.runs.retain(|first| *first < from);
+            ops.push(RowOp::DeleteRange {
+                from: RowKey::RaftLog { region, first: from },
+                to: RowKey::RaftLog { region: region.next(), first: LogIndex::ZERO },
+            });
+        }
+        self.runs.insert(first);
+        let run = Content::RaftLog(LogRun { entries });
+        ops.push(put_row_op(RowKey::RaftLog { region, first }, &run));
+    }
+
     /// Creates the storage for a new cluster's first region.
     pub(crate) fn bootstrap(region: RegionId, dialect: &Dialect) -> Self {
         let vote_state = HardState::default();
@@ -214,17 +336,10 @@ impl PeerStorage {
 
     /// Returns the operations that flush the data with the applied index and delete compacted log
     /// rows.
-    pub(crate) fn flush_ops(
-        &mut self,
-        applied: LogIndex,
-        data: Vec<RowOp>,
-        fail_point: Bug,
-    ) -> Vec<RowOp> {
+    pub(crate) fn flush_ops(&mut self, applied: LogIndex, data: Vec<RowOp>) -> Vec<RowOp> {
         self.apply.applied = applied;
         let mut ops = data;
-        if !self.rules.injects(fail_point) {
-            ops.push(self.apply_state_op());
-        }
+        ops.push(self.apply_state_op());
         if std::mem::take(&mut self.is_compacted) {
             let after = self.apply.truncated.index.next();
             // A log row can only be deleted if all its entries are compacted.
@@ -299,49 +414,6 @@ impl PeerStorage {
         self.hard_state = hard_state;
     }
 
-    /// Adds a Ready to the next write. `entries` overwrite the log starting at their first index.
-    /// `messages` are held until the write is durable.
-    pub(crate) fn add_ready(
-        &mut self,
-        number: u64,
-        hard_state: Option<HardState>,
-        entries: Vec<Entry>,
-        messages: &mut Vec<Message>,
-        event: EventId,
-    ) {
-        self.assert_next_ready(number);
-        let pending = &mut self.pending;
-        if pending.number == 0 {
-            pending.cause = event;
-        }
-        pending.number = number;
-        pending.messages.append(messages);
-        if let Some(new) = hard_state {
-            let old = self.hard_state;
-            assert!(new.term >= old.term, "{}: {new:?} overwrites {old:?}", self.region);
-            pending.vote |= new.term != old.term || new.vote != old.vote;
-            self.hard_state = new;
-        }
-        let (Some(first), Some(last)) = (entries.first(), entries.last()) else {
-            return;
-        };
-        assert!(
-            first.index <= self.last.index.next() && first.index > self.apply.truncated.index,
-            "{}: a Ready appends at {} to a log of ({}, {}]",
-            self.region,
-            first.index,
-            self.apply.truncated.index,
-            self.last.index
-        );
-        self.last.index = last.index;
-        if !self.rules.injects(Bug::LastTermNotUpdated) {
-            self.last.term = last.term;
-        }
-        let keep = pending.entries.partition_point(|entry| entry.index < first.index);
-        pending.entries.truncate(keep);
-        pending.entries.extend(entries);
-    }
-
     /// Holds back messages until the next write is durable. Returns `false`, leaving `messages`
     /// untouched, if no Ready is batched.
     pub(crate) fn hold_messages(&mut self, number: u64, messages: &mut Vec<Message>) -> bool {
@@ -407,85 +479,6 @@ impl PeerStorage {
     /// compaction.
     pub(crate) const fn has_unflushed_compaction(&self) -> bool {
         self.is_compacted
-    }
-
-    /// Returns the row operations for all batched changes, or `None` if there is nothing to write.
-    /// If `flush` is given, its applied index and data are written atomically with the Raft state,
-    /// so the applied index on disk never exceeds the commit index.
-    pub(crate) fn build_write(
-        &mut self,
-        flush: Option<(LogIndex, Vec<RowOp>)>,
-        event: EventId,
-    ) -> Option<(Vec<RowOp>, InFlight)> {
-        let mut pending = std::mem::take(&mut self.pending);
-        // Several Readys are merged into one write. If the term changed between them, the earlier
-        // term's state is never persisted, so the messages that depend on it must not be sent.
-        let term = self.hard_state.term;
-        pending.messages.retain(|message| message.term >= term);
-        let has_no_ready = pending.number == 0;
-        let is_barrier = pending.barrier.is_some();
-        let mut ops = pending.rows;
-        let mut flushes = flush.as_ref().map(|(applied, _)| *applied);
-        if let Some(barrier) = pending.barrier {
-            ops.extend(barrier.ops);
-            flushes = flushes.max(Some(barrier.applied));
-        }
-        let has_entries = !pending.entries.is_empty();
-        if has_entries {
-            self.push_log_ops(pending.entries, &mut ops);
-        }
-        let is_above_commit = flushes > Some(self.written_commit);
-        if has_entries || pending.vote || is_barrier || is_above_commit {
-            ops.push(self.raft_state_op());
-            self.written_commit = self.hard_state.commit;
-        }
-        if let Some((applied, data)) = flush {
-            assert!(
-                applied <= self.last.index && applied <= self.written_commit,
-                "{}: a flush of {applied} with last index {} and commit {}",
-                self.region,
-                self.last.index,
-                self.written_commit
-            );
-            ops.extend(self.flush_ops(applied, data, Bug::AppliedIndexNotPersisted));
-        }
-        if ops.is_empty() && has_no_ready {
-            return None;
-        }
-        let in_flight = InFlight {
-            creates: false,
-            number: pending.number,
-            messages: pending.messages,
-            flushes,
-            cause: if has_no_ready && !is_barrier { event } else { pending.cause },
-            is_barrier,
-        };
-        Some((ops, in_flight))
-    }
-
-    fn push_log_ops(&mut self, entries: Vec<Entry>, ops: &mut Vec<RowOp>) {
-        let region = self.region;
-        let first = entries[0].index;
-        let last = entries[entries.len() - 1].index;
-        // Otherwise the store could not load the row after a restart.
-        assert_eq!(
-            last.since(first) + 1,
-            entries.len() as u64,
-            "{region}: entries {first} to {last} have a gap"
-        );
-        assert_eq!(last, self.last.index, "{region}: the log row must end the log");
-        let from =
-            if self.rules.injects(Bug::StaleEntriesNotDeleted) { last.next() } else { first };
-        if self.runs.last().is_some_and(|last| *last >= from) {
-            self.runs.retain(|first| *first < from);
-            ops.push(RowOp::DeleteRange {
-                from: RowKey::RaftLog { region, first: from },
-                to: RowKey::RaftLog { region: region.next(), first: LogIndex::ZERO },
-            });
-        }
-        self.runs.insert(first);
-        let run = Content::RaftLog(LogRun { entries });
-        ops.push(put_row_op(RowKey::RaftLog { region, first }, &run));
     }
 
     fn raft_state_op(&self) -> RowOp {

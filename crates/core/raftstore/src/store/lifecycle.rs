@@ -28,45 +28,6 @@ pub(super) enum Removal {
 }
 
 impl Store {
-    /// Creates a peer that has no range until it receives its first snapshot.
-    pub(super) fn create_uninitialized_peer(
-        &mut self,
-        region: RegionId,
-        meta: PeerMeta,
-        output: &mut Output,
-    ) {
-        let storage = PeerStorage::uninitialized(region, self.tombstone_vote_state(region));
-        let state = InitialState {
-            region: placeholder_region(region),
-            storage,
-            data: Data::default(),
-            sessions: Sessions::default(),
-        };
-        let mut peer = boot::make_peer(self, meta, state, Vec::new(), None)
-            .expect("an empty log is always consistent");
-        let row = peer.region_state(PeerState::Uninitialized);
-        let ops = vec![peer.storage.region_state_op(row)];
-        peer.stage_barrier(ops, &self.peer_context(output));
-        self.tombstones.remove(&region);
-        // Candidates resend their vote requests, so the buffered one can be dropped.
-        self.pending_votes.remove(&region);
-        self.peers.insert(region, peer);
-        self.report_peer_started(region, output);
-        self.refresh_peer_bookkeeping(region);
-    }
-
-    /// Updates the range map after a region changes or is initialized.
-    pub(super) fn update_range(&mut self, before: &Region, after: &Region) {
-        let is_first = before.peers.is_empty();
-        if self.rules.injects(Bug::RegionRangeNotRegistered) && is_first {
-            return;
-        }
-        if !is_first {
-            self.ranges.remove(before);
-        }
-        self.ranges.insert(after);
-    }
-
     /// Creates the peer for the region produced by a split. The new peer's rows are written
     /// atomically with those of `parent`.
     pub(super) fn create_split_peer(
@@ -153,6 +114,45 @@ impl Store {
         self.peers.remove(&id);
         self.refresh_peer_bookkeeping(id);
         Some(vote_state)
+    }
+
+    /// Creates a peer that has no range until it receives its first snapshot.
+    pub(super) fn create_uninitialized_peer(
+        &mut self,
+        region: RegionId,
+        meta: PeerMeta,
+        output: &mut Output,
+    ) {
+        let storage = PeerStorage::uninitialized(region, self.tombstone_vote_state(region));
+        let state = InitialState {
+            region: placeholder_region(region),
+            storage,
+            data: Data::default(),
+            sessions: Sessions::default(),
+        };
+        let mut peer = boot::make_peer(self, meta, state, Vec::new(), None)
+            .expect("an empty log is always consistent");
+        let row = peer.region_state(PeerState::Uninitialized);
+        let ops = vec![peer.storage.region_state_op(row)];
+        peer.stage_barrier(ops, &self.peer_context(output));
+        self.tombstones.remove(&region);
+        // Candidates resend their vote requests, so the buffered one can be dropped.
+        self.pending_votes.remove(&region);
+        self.peers.insert(region, peer);
+        self.report_peer_started(region, output);
+        self.refresh_peer_bookkeeping(region);
+    }
+
+    /// Updates the range map after a region changes or is initialized.
+    pub(super) fn update_range(&mut self, before: &Region, after: &Region) {
+        let is_first = before.peers.is_empty();
+        if self.rules.injects(Bug::RegionRangeNotRegistered) && is_first {
+            return;
+        }
+        if !is_first {
+            self.ranges.remove(before);
+        }
+        self.ranges.insert(after);
     }
 
     /// Destroys a removed peer and leaves its tombstone. `final_region` is the region after the

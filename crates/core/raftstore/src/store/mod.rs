@@ -102,6 +102,77 @@ pub struct Store {
 }
 
 impl Store {
+    /// Processes the inputs in `envelope`, replacing the contents of `output`. The host may send
+    /// everything in `output` immediately. After an output with `stop` set, the store ignores all
+    /// further input.
+    pub fn handle(&mut self, envelope: &Envelope, output: &mut Output) {
+        output.clear();
+        if self.stopped {
+            return;
+        }
+        let result = self.handle_inputs(envelope, output);
+        self.finish_output(result, output);
+    }
+
+    fn handle_inputs(&mut self, envelope: &Envelope, output: &mut Output) -> Result<(), Stop> {
+        if let Some(first) = envelope.inputs.first() {
+            self.last_event = first.event;
+        }
+        self.advance_clock(envelope.now, output)?;
+        // Consecutive requests share one Ready, so that their entries share one append message.
+        let mut proposed = SortedMap::new();
+        for delivered in &envelope.inputs {
+            self.last_event = delivered.event;
+            if let Input::Request(request) = &delivered.input {
+                if request.is_probe() {
+                    self.respond_to_probe(request, output);
+                    continue;
+                }
+                if let Some(consistency) = request.command.consistency() {
+                    self.handle_replica_read(request, consistency, output)?;
+                    continue;
+                }
+                self.propose(request, output);
+                proposed.entry(request.region).or_insert(delivered.event);
+                continue;
+            }
+            self.process_due_regions(&mut proposed, output)?;
+            match &delivered.input {
+                Input::Wake | Input::Request(_) => {}
+                Input::Message(message) => self.handle_message(message, output)?,
+                Input::Durable(cycle) => self.on_durable(*cycle, output)?,
+                Input::Admin(request) => self.handle_admin_request(request, output)?,
+                Input::FromScheduler(message) => self.handle_scheduler_message(message, output)?,
+                Input::Options(options) => self.set_options(options),
+                Input::Rules(name) => self.change_rules(name.as_deref(), output),
+                Input::ToScheduler { .. }
+                | Input::FindRoute(_)
+                | Input::Operator(_)
+                | Input::SchedulerOptions(_) => self.count_rejected_input(Refused::NotAScheduler),
+            }
+        }
+        self.process_due_regions(&mut proposed, output)
+    }
+
+    /// Adds the next write and wake-up time to `output`, or the stop reason if `result` is an
+    /// error.
+    pub(crate) fn finish_output(&mut self, result: Result<(), Stop>, output: &mut Output) {
+        match result.and_then(|()| self.ranges.check()) {
+            Ok(()) => {
+                output.write = self.build_next_write().map(Arc::new);
+                output.wake_at = self.wake_at();
+            }
+            Err(stop) => {
+                self.stopped = true;
+                output.write = None;
+                output.messages.clear();
+                output.replies.clear();
+                output.to_scheduler.clear();
+                output.stop = Some(stop);
+            }
+        }
+    }
+
     /// Creates a store with no peers.
     pub(crate) fn empty(
         config: &types::io::BootConfig,
@@ -143,37 +214,6 @@ impl Store {
         }
     }
 
-    /// Processes the inputs in `envelope`, replacing the contents of `output`. The host may send
-    /// everything in `output` immediately. After an output with `stop` set, the store ignores all
-    /// further input.
-    pub fn handle(&mut self, envelope: &Envelope, output: &mut Output) {
-        output.clear();
-        if self.stopped {
-            return;
-        }
-        let result = self.handle_inputs(envelope, output);
-        self.finish_output(result, output);
-    }
-
-    /// Adds the next write and wake-up time to `output`, or the stop reason if `result` is an
-    /// error.
-    pub(crate) fn finish_output(&mut self, result: Result<(), Stop>, output: &mut Output) {
-        match result.and_then(|()| self.ranges.check()) {
-            Ok(()) => {
-                output.write = self.build_next_write().map(Arc::new);
-                output.wake_at = self.wake_at();
-            }
-            Err(stop) => {
-                self.stopped = true;
-                output.write = None;
-                output.messages.clear();
-                output.replies.clear();
-                output.to_scheduler.clear();
-                output.stop = Some(stop);
-            }
-        }
-    }
-
     /// A hash of the store's whole state, for comparing replays.
     #[must_use]
     pub fn state_hash(&self) -> u64 {
@@ -207,46 +247,6 @@ impl Store {
             && claimed
                 .iter()
                 .all(|region| self.ranges.overlapping(&region.start, &region.end).eq([region.id]))
-    }
-
-    fn handle_inputs(&mut self, envelope: &Envelope, output: &mut Output) -> Result<(), Stop> {
-        if let Some(first) = envelope.inputs.first() {
-            self.last_event = first.event;
-        }
-        self.advance_clock(envelope.now, output)?;
-        // Consecutive requests share one Ready, so that their entries share one append message.
-        let mut proposed = SortedMap::new();
-        for delivered in &envelope.inputs {
-            self.last_event = delivered.event;
-            if let Input::Request(request) = &delivered.input {
-                if request.is_probe() {
-                    self.respond_to_probe(request, output);
-                    continue;
-                }
-                if let Some(consistency) = request.command.consistency() {
-                    self.handle_replica_read(request, consistency, output)?;
-                    continue;
-                }
-                self.propose(request, output);
-                proposed.entry(request.region).or_insert(delivered.event);
-                continue;
-            }
-            self.process_due_regions(&mut proposed, output)?;
-            match &delivered.input {
-                Input::Wake | Input::Request(_) => {}
-                Input::Message(message) => self.handle_message(message, output)?,
-                Input::Durable(cycle) => self.on_durable(*cycle, output)?,
-                Input::Admin(request) => self.handle_admin_request(request, output)?,
-                Input::FromScheduler(message) => self.handle_scheduler_message(message, output)?,
-                Input::Options(options) => self.set_options(options),
-                Input::Rules(name) => self.change_rules(name.as_deref(), output),
-                Input::ToScheduler { .. }
-                | Input::FindRoute(_)
-                | Input::Operator(_)
-                | Input::SchedulerOptions(_) => self.count_rejected_input(Refused::NotAScheduler),
-            }
-        }
-        self.process_due_regions(&mut proposed, output)
     }
 
     /// Updates the options at runtime. The dialect and read mode never change. With lease reads,

@@ -15,6 +15,7 @@ mod damage;
 mod dialects;
 mod durability;
 mod hibernate;
+mod merge;
 mod regions;
 mod removed;
 mod replica_reads;

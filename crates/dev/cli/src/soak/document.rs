@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::fmt::Display;
 
-use simulator::soak::Totals;
+use soak::Totals;
 use types::ENGINE_VERSION;
 
 pub(super) fn format_table(totals: &Totals) -> String {

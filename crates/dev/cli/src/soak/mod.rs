@@ -13,7 +13,7 @@ use std::ops::Range;
 use anyhow::{Context, Result, anyhow, bail};
 use clap::Args;
 use mutants::RULE_REGISTRIES;
-use simulator::soak::{InjectedBug, InjectedRaftBug, Profile, Totals, coverage};
+use soak::{InjectedBug, Profile, Totals, coverage};
 use strum::VariantArray;
 
 /// Options of `soak`.
@@ -22,8 +22,7 @@ pub(crate) struct Soak {
     /// The seeds from A up to, but not including, B.
     #[arg(long, value_name = "A..B", value_parser = parse_seed_range)]
     seeds: Range<u64>,
-    /// What each seed runs: `store`, `raft`, `multiraft`, `liveness`, `page`, or `all` for the
-    /// first three.
+    /// What each seed runs: `store`, `multiraft`, `liveness`, `page`, or `all` for the first two.
     #[arg(long, value_name = "NAME", default_value = "all", value_parser = parse_profile)]
     profile: Profile,
     /// The number of threads. Defaults to the number of cores.
@@ -36,7 +35,7 @@ pub(crate) struct Soak {
     #[arg(long)]
     shrink: bool,
     /// Inject a bug from `docs/reference/injected-bugs.md` (Raft) or
-    /// `crates/sim/mutants/PITFALLS.md` (stores and the scheduler).
+    /// `crates/run/mutants/PITFALLS.md` (stores and the scheduler).
     #[arg(long, value_name = "NAME", value_parser = parse_bug_name)]
     rule: Option<&'static str>,
 }
@@ -53,7 +52,7 @@ pub(crate) fn run(options: &Soak) -> Result<()> {
 }
 
 fn parse_profile(name: &str) -> Result<Profile> {
-    name.parse().ok().context("use store, raft, multiraft, liveness, page or all")
+    name.parse().ok().context("use store, multiraft, liveness, page or all")
 }
 
 fn check_totals(totals: &Totals) -> Result<()> {
@@ -87,7 +86,7 @@ fn parse_bug_name(name: &str) -> Result<&'static str> {
     mutants::static_bug_name(name).ok_or_else(|| {
         anyhow!(
             "unknown injected bug `{name}`; see docs/reference/injected-bugs.md for Raft bugs and \
-             crates/sim/mutants/PITFALLS.md for store and scheduler bugs"
+             crates/run/mutants/PITFALLS.md for store and scheduler bugs"
         )
     })
 }
@@ -107,11 +106,10 @@ fn ensure_profile_supports(profile: Profile, bug: &InjectedBug) -> Result<()> {
     bail!("the profile `{profile}` does not support the bug `{name}`; use one of: {supported}")
 }
 
-/// Returns the injected bug with this name. Raft bugs also apply to stores.
+/// Returns the injected bug with this name.
 fn build_injected_bug(name: &'static str) -> InjectedBug {
-    let raft = mutants::find_raft_bug(name)
-        .map(|mutant| InjectedRaftBug { preset: mutant.preset, rules: mutant.rules });
-    InjectedBug { name, raft, rule_registries: RULE_REGISTRIES }
+    let preset = mutants::find_raft_bug(name).map(|bug| bug.preset);
+    InjectedBug { name, preset, rule_registries: RULE_REGISTRIES }
 }
 
 #[cfg(test)]

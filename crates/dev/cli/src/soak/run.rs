@@ -6,7 +6,7 @@ use std::sync::atomic::{AtomicU64, Ordering};
 use std::sync::mpsc;
 use std::thread;
 
-use simulator::soak::{self, Profile, SeedReport, Totals};
+use soak::{Profile, SeedReport, Totals};
 
 use super::{Soak, build_injected_bug, shrink};
 use crate::progress::ProgressReporter;

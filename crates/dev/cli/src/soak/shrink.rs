@@ -1,6 +1,6 @@
 //! Implements `soak --shrink`, which reduces a failing run to fewer steps.
 
-use simulator::soak::{Failure, InjectedBug, shrink};
+use soak::{Failure, InjectedBug, shrink};
 
 /// Maximum number of runs spent on shrinking one failure.
 const MAX_RUNS: u32 = 600;

@@ -10,8 +10,8 @@ fn seed_range_must_be_valid_and_nonempty() {
 
 fn options_with_jobs(jobs: usize) -> Soak {
     Soak {
-        seeds: 0..12,
-        profile: Profile::Raft,
+        seeds: 0..6,
+        profile: Profile::Store,
         jobs: NonZeroUsize::new(jobs),
         trace: false,
         shrink: false,
@@ -23,7 +23,7 @@ fn options_with_jobs(jobs: usize) -> Soak {
 fn totals_do_not_depend_on_the_number_of_threads() {
     let serial = run::run_seeds(&options_with_jobs(1));
     assert_eq!(run::run_seeds(&options_with_jobs(4)), serial);
-    assert_eq!(serial.seeds, 12);
+    assert_eq!(serial.seeds, 6);
     assert_eq!(serial.failures, []);
     assert!(serial.virtual_us >= 1_000_000);
 }
@@ -33,7 +33,7 @@ fn soak_fails_on_violation_or_low_coverage() {
     let mut totals = Totals::new(Profile::All);
     totals.seeds = 10;
     assert!(check_totals(&totals).is_ok());
-    totals.add(&simulator::soak::SeedReport::panicked(0, Profile::All, ""));
+    totals.add(&soak::SeedReport::panicked(0, Profile::All, ""));
     assert!(check_totals(&totals).is_err());
     totals.failures.clear();
     totals.seeds = 1_000;
@@ -43,7 +43,7 @@ fn soak_fails_on_violation_or_low_coverage() {
 #[test]
 fn injected_bug_requires_compatible_profile() {
     for (name, supported) in [
-        ("read_without_lease", "store, raft, multiraft, all"),
+        ("read_without_lease", "store, multiraft, all"),
         ("key_range_not_checked_on_apply", "store, multiraft, all"),
         ("stale_region_heartbeat_accepted", "multiraft, all"),
     ] {

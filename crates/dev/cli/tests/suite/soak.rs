@@ -35,7 +35,6 @@ fn assert_failure_is_reproducible(profile: &str, seeds: &str, rule: &str) {
 
 #[test]
 fn printed_command_reproduces_failure_with_trace() {
-    assert_failure_is_reproducible("raft", "0..3", "read_without_lease");
     assert_failure_is_reproducible("store", "0..1", "entry_reapplied_on_restart");
     assert_failure_is_reproducible("multiraft", "1..2", "duplicates_not_detected");
 }

@@ -8,7 +8,7 @@ use app_logic::{
     features::lessons::course::COURSE_FILES,
     run::{setup::Setup, url::is_custom_file},
 };
-use cluster::{Server, sim::Simulation};
+use cluster::simulator::Simulation;
 use fake_conductor::FakeConductor;
 use protocol::{
     FetchError, FromConductor, ToConductor,
@@ -92,7 +92,7 @@ impl Browser {
     }
 
     /// The cluster of the conductor that the page is connected to.
-    pub(super) const fn sim(&self) -> &Simulation<Server> {
+    pub(super) const fn sim(&self) -> &Simulation {
         &self.conductor.sim
     }
 

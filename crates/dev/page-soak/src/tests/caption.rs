@@ -11,9 +11,9 @@ use app_logic::features::{
     stage::{ClientScene, Group, SchedulerScene},
 };
 use cluster::{
-    Recording, Server,
+    Recording,
     replay::{Goal, Playback},
-    sim::{Simulation, SimulationConfig},
+    simulator::{Simulation, SimulationConfig},
 };
 use frames::{
     Frame,
@@ -44,14 +44,14 @@ static ENGLISH: LazyLock<Locale> = LazyLock::new(|| {
 
 /// A cluster like that of a first visit, whose first leader is S1.
 struct Run {
-    sim: Simulation<Server>,
+    sim: Simulation,
 }
 
 impl Run {
     fn new(settings: Settings) -> Self {
         let mut config = SimulationConfig::without_faults(settings.seed);
         config.cluster.settings = Settings { preset: Preset::Raft, scheduler: true, ..settings };
-        let mut run = Self { sim: Simulation::with_setup(config, mutants::RULE_REGISTRIES) };
+        let mut run = Self { sim: Simulation::with_registries(config, mutants::RULE_REGISTRIES) };
         run.sim.run_ms(100);
         run.act(admin(AdminCommand::Campaign));
         run.sim.run_ms(1_000);
@@ -155,7 +155,7 @@ fn caption_depends_only_on_position() -> Result<()> {
     }
 
     let recording = Recording::decode(often.sim.recording())?;
-    let mut playback = Playback::<Server>::new(recording, mutants::RULE_REGISTRIES);
+    let mut playback = Playback::new(recording, mutants::RULE_REGISTRIES);
     for (now, caption) in seen.iter().rev() {
         playback.seek(Goal::Time(*now))?;
         let frame = playback.frame(None).expect("the playback has a position");

@@ -148,7 +148,7 @@ fn check_logs(logs: &LogsView, replicas: &[Replica]) -> Result<()> {
 fn check_replicas(session: &Session) -> Result<()> {
     let mut frame = session.frame().clone();
     frame.stores.retain(|store| is_up(session, store.id) || !session.has_corrupted(store.id));
-    simulator::check_frame_data(&session.conductor.sim, &frame).map_err(anyhow::Error::msg)
+    soak::check_frame_data(&session.conductor.sim, &frame).map_err(anyhow::Error::msg)
 }
 
 /// Each cell has the value in its store's state machine.
@@ -178,7 +178,7 @@ fn check_data_table(session: &Session, replicas: &[Replica]) -> Result<()> {
 }
 
 /// Each cell of the region map has the role and the number of keys of its store's replica.
-/// [`simulator::check_frame_data`] has compared the data of crashed stores with their disks.
+/// [`soak::check_frame_data`] has compared the data of crashed stores with their disks.
 fn check_map(session: &Session) -> Result<()> {
     let grid = RegionGrid::new(session.frame(), CellDetail::Keys);
     for row in &grid.rows {

@@ -4,10 +4,7 @@ use app_logic::{
     features::{caption::Caption, data::DataView},
     run::setup::default_settings,
 };
-use cluster::{
-    Server,
-    sim::{Simulation, SimulationConfig},
-};
+use cluster::simulator::{Simulation, SimulationConfig};
 use frames::{Frame, action::Action};
 use types::{
     id::{RegionId, StoreId},
@@ -29,7 +26,7 @@ const MIN_TEXT_MS: u64 = 1_500;
 const FLASH_MS: u64 = 600;
 
 struct Viewer {
-    sim: Simulation<Server>,
+    sim: Simulation,
     transcript: String,
 }
 

@@ -2,7 +2,7 @@
 
 use anyhow::{Result, ensure};
 use cluster::{
-    Recording, Server,
+    Recording,
     replay::{Goal, Playback},
     rng::Rng,
 };
@@ -78,7 +78,7 @@ fn check_seed(seed: u64) -> Result<usize> {
     let mut session = Session::open_with(user.random_settings(seed), true);
     run_phases(&mut user, &mut session)?;
     let recording = Recording::decode(session.conductor.sim.recording())?;
-    let mut playback = Playback::<Server>::new(recording, mutants::RULE_REGISTRIES);
+    let mut playback = Playback::new(recording, mutants::RULE_REGISTRIES);
     playback.seek(Goal::End)?;
 
     let mut rng = Rng::new(&seed);
@@ -108,7 +108,7 @@ fn check_seed(seed: u64) -> Result<usize> {
 }
 
 /// Checks that the outcome of a crash at step `nth` agrees with the reason that the page gives.
-fn check_crash(playback: &Playback<Server>, steps: &Steps, nth: usize) -> Result<()> {
+fn check_crash(playback: &Playback, steps: &Steps, nth: usize) -> Result<()> {
     let Some(point) = steps.crash_point(nth) else {
         return Ok(());
     };

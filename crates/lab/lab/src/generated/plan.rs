@@ -1,6 +1,6 @@
 //! Generates and shrinks the steps of a run, using the simulator's planner and shrinker.
 
-use cluster::{rng::Rng, sim::ScriptStep};
+use cluster::{rng::Rng, simulator::ScriptStep};
 use faults::{
     FaultKind, FaultTiming, random_script,
     shrink::{Reproduction, Step, list_steps, shrink_keeping_times},
@@ -83,7 +83,7 @@ impl Plan {
         script.extend(random_requests(part, &mut rng));
         script.extend(random_operations(part, servers, &mut rng));
         let (steps, _) = list_steps(&script, &[], VirtualTime::new(END_MS * US_PER_MS));
-        let run = Reproduction { seed: number.into(), stores: servers, steps, rest_us: None };
+        let run = Reproduction { seed: number.into(), stores: servers, steps };
         Self::from_reproduction(part, &run, None)
     }
 
@@ -112,7 +112,6 @@ impl Plan {
             seed: self.seed.into(),
             stores: self.servers.into(),
             steps: self.steps.iter().take(needed).map(step).collect(),
-            rest_us: None,
         };
         let shrunk_from = self.shrunk_from.unwrap_or(start.steps.len());
         let to_plan =

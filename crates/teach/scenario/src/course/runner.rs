@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
-use cluster::{RuleRegistries, Server, rng::Rng, sim::Simulation};
+use cluster::{RuleRegistries, Server, rng::Rng, simulator::Simulation};
 use frames::{
     Frame, MessageDetail, OperationState, ProcessStatus, StoreFrame,
     action::{Action, ActionOutcome},
@@ -156,7 +156,7 @@ impl Runner {
         self.sleep_ms(MIN_STEP_MS.saturating_sub(elapsed_ms))
     }
 
-    pub(super) const fn sim(&mut self) -> &mut Simulation<Server> {
+    pub(super) const fn sim(&mut self) -> &mut Simulation {
         self.run.sim_mut()
     }
 

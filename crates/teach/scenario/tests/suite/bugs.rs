@@ -1,7 +1,7 @@
 //! Tests the demos in `www/scenarios/bugs`: each shows an effect with its bug, and none without it.
 
 use cluster::{
-    Recording, Server,
+    Recording,
     replay::{Goal, Playback},
 };
 use frames::ProcessStatus;
@@ -30,7 +30,7 @@ fn record(bug: &str, has_bug: bool) -> StagedRun {
 }
 
 /// Replays a recording to its end. Like the replay worker, a replay does not catch panics.
-fn replay(recording: Recording) -> Playback<Server> {
+fn replay(recording: Recording) -> Playback {
     let mut playback = Playback::new(recording, RULE_REGISTRIES);
     playback.seek(Goal::Time(playback.span().1)).expect("failed to replay");
     assert!(playback.matches_recording());

@@ -1,7 +1,7 @@
 //! Tests that a soak detects the injected store bugs that have neither a demo nor their own test.
 
 use mutants::{RULE_REGISTRIES, STORES};
-use simulator::soak::{self, InjectedBug, Profile};
+use soak::{InjectedBug, Profile};
 use teach_types::demo::BUG_DEMOS;
 
 use harness::searches::{STORE_BUGS_WITH_OWN_TEST, map_on_two_threads};
@@ -10,7 +10,7 @@ use harness::searches::{STORE_BUGS_WITH_OWN_TEST, map_on_two_threads};
 const MAX_SEEDS_PER_BUG: u64 = 20;
 
 fn is_detected_by_soak(name: &'static str) -> bool {
-    let bug = InjectedBug { name, raft: None, rule_registries: RULE_REGISTRIES };
+    let bug = InjectedBug { name, preset: None, rule_registries: RULE_REGISTRIES };
     (0..MAX_SEEDS_PER_BUG)
         .any(|seed| !soak::run(seed, Profile::MultiRaft, Some(bug)).failures.is_empty())
 }

@@ -1,6 +1,6 @@
 //! Tests follower reads and stale reads in a whole cluster, with its client and its checks.
 
-use cluster::{Recording, Server, replay::replay_nodes};
+use cluster::{Recording, replay::replay_with_registries};
 use frames::{
     Frame, OperationState,
     action::{Action, Misuse},
@@ -103,7 +103,7 @@ fn bug_after_stale_read_is_detected_and_replayed() {
 
     let recording = run.recording().expect("failed to record");
     let shared = Recording::decode_any(&recording.encode_link()).expect("invalid link");
-    let replayed = replay_nodes::<Server>(&shared, &RULE_REGISTRIES).expect("replay diverged");
+    let replayed = replay_with_registries(&shared, &RULE_REGISTRIES).expect("replay diverged");
     assert_eq!(replayed.segments.last(), Some(&run.sim_mut().segment_end()));
 }
 

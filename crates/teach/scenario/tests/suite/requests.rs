@@ -2,7 +2,7 @@
 
 use mutants::RULE_REGISTRIES;
 use scenario::{Changes, Line, Run, Scenario};
-use simulator::RequestOracle;
+use soak::RequestOracle;
 use types::time::US_PER_MS;
 
 /// Runs the comma-separated lines of `script` on five stores, of which S1 leads.

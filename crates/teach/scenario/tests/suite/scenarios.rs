@@ -9,10 +9,7 @@ use std::{
     sync::Mutex,
 };
 
-use cluster::{
-    Server,
-    replay::{Goal, Playback},
-};
+use cluster::replay::{Goal, Playback};
 use frames::{Frame, StoreFrame};
 use mutants::RULE_REGISTRIES;
 use scenario::{
@@ -109,7 +106,7 @@ fn every_scenario_can_be_replayed() {
         let scenario = Scenario::read(id, text).unwrap_or_else(|error| panic!("{error}"));
         let StagedRun { recording, start, .. } =
             run(&scenario, RULE_REGISTRIES, |_| ()).unwrap_or_else(|error| panic!("{error}"));
-        let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
+        let mut playback = Playback::new(recording, RULE_REGISTRIES);
         let (_, end) = playback.span();
         playback.seek(Goal::Time(end)).unwrap_or_else(|error| panic!("{id}: {error}"));
         assert!(playback.matches_recording(), "{id}");
@@ -145,7 +142,7 @@ stages = [{}, { script = ["put k = 2", "run 1 s"] }]"#,
         }
         let StagedRun { recording, start, .. } =
             run(&scenario, RULE_REGISTRIES, |_| ()).expect("the script failed");
-        let mut playback = Playback::<Server>::new(recording, RULE_REGISTRIES);
+        let mut playback = Playback::new(recording, RULE_REGISTRIES);
         playback.seek(start).expect("failed to seek");
         let shown = playback.frame(None).expect("invalid position");
         let expected = before.frame();

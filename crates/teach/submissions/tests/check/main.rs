@@ -5,7 +5,7 @@ mod challenges;
 mod random_moves;
 
 use cluster::{
-    ClusterConfig, Conductor, ExternalInput, MemoryHost, RecordedInput, Recording, Server, replay,
+    ClusterConfig, Conductor, ExternalInput, MemoryHost, RecordedInput, Recording, replay,
 };
 use frames::{action::Action, permission::Permission};
 use i18n::Lang;
@@ -149,7 +149,7 @@ fn single_stepped_and_rewound_runs_can_be_submitted() {
     let reached = run.frame().now;
     execute_lines(&mut run, &["run 200 ms"]);
     let recording = run.recording().expect("failed to record");
-    let mut playback = replay::Playback::<Server>::new(recording, RULE_REGISTRIES);
+    let mut playback = replay::Playback::new(recording, RULE_REGISTRIES);
     let moments = (begin.get()..reached.get() + 200_000).step_by(23_456);
     for at in moments.map(VirtualTime::new).chain([reached]) {
         playback.seek(replay::Goal::Time(at)).expect("invalid position");
@@ -174,7 +174,7 @@ fn record_mid_round_disk_fill(file: &str, answers: usize) -> Recording {
     let settings = scenario.settings(&Changes::new()).expect("invalid settings");
     let workload = None;
     let mut conductor = Conductor::create(ClusterConfig { settings, workload });
-    let mut host = MemoryHost::<Server>::new(RULE_REGISTRIES);
+    let mut host = MemoryHost::new(RULE_REGISTRIES);
     let next = |conductor: &mut Conductor| conductor.next(VirtualTime::new(1_000_000));
     host.open_round(&mut conductor, next);
     for _ in 0..answers {

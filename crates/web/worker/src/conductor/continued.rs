@@ -7,7 +7,7 @@
 use std::rc::Rc;
 
 use cluster::{
-    Recording, RecordingError, Server,
+    Recording, RecordingError,
     replay::{Continuation, Continued, Divergence},
 };
 use gloo_timers::future::TimeoutFuture;
@@ -75,10 +75,7 @@ pub(super) fn resume_from_recording(
 }
 
 /// Replays a recording to its end, sending frames along the way. The page can cancel the replay.
-async fn replay_to_end(
-    host: &ConductorWorker,
-    recording: &[u8],
-) -> Result<Continued<Server>, ResumeError> {
+async fn replay_to_end(host: &ConductorWorker, recording: &[u8]) -> Result<Continued, ResumeError> {
     let mut run = Continuation::new(Recording::decode_any(recording)?, RULE_REGISTRIES)?;
     let (begin, end) = run.progress();
     let interval = (end.since(begin) / MAX_FRAMES).max(MIN_FRAME_INTERVAL_US);
@@ -122,7 +119,7 @@ impl Live {
     fn from_replayed_run(
         host: &Rc<ConductorWorker>,
         handle: Rc<ClusterHandle>,
-        run: Continued<Server>,
+        run: Continued,
     ) -> Self {
         let mut live = Self::new(Rc::downgrade(host), handle, run.conductor);
         live.apply_run_command(Run::Pause);

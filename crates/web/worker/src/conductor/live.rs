@@ -8,10 +8,7 @@ use std::{
     rc::{Rc, Weak},
 };
 
-use cluster::{
-    Conductor, HostEffect, MemoryHost, Next, Report, Round, Server, StoreRequest,
-    check_injected_bug_supported, report_late,
-};
+use cluster::{Conductor, HostEffect, MemoryHost, Next, Report, Round, StoreRequest, report_late};
 use frames::{
     FactFrame, MAX_FRAME_ARRIVALS, MessageFrame, Pace, PendingIo,
     action::{Action, ActionOutcome, Misuse},
@@ -88,7 +85,7 @@ pub(super) struct Live {
     is_violated: bool,
     /// The stores and disks of a simulated cluster. With store workers, it holds only the in-memory
     /// disks, which must outlive those workers.
-    pub(super) memory: MemoryHost<Server>,
+    pub(super) memory: MemoryHost,
     pub(super) disk_faults: DiskFaults,
     /// The stores whose writes fail because browser storage is full. `None` stands for the
     /// conductor, which saves the cluster.
@@ -241,8 +238,8 @@ impl Live {
     }
 
     pub(super) fn execute_action(&mut self, action: Action) -> Result<ActionOutcome, Misuse> {
-        let result = check_injected_bug_supported::<Server>(&RULE_REGISTRIES, &action)
-            .and_then(|()| self.conductor.act(action));
+        let result =
+            RULE_REGISTRIES.check_action(&action).and_then(|()| self.conductor.act(action));
         // Count the action as activity, because its effects may be delayed.
         self.last_activity_at = self.conductor.now();
         self.apply_effects();

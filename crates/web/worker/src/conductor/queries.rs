@@ -5,7 +5,7 @@ use std::{
     rc::Rc,
 };
 
-use cluster::{Node as _, Server};
+use cluster::Server;
 use protocol::{
     Answer, ClusterName, DiskKind, FromConductor, Hashes, Query, QueryError, RequestId, StoreHash,
     storage,

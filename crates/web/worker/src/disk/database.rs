@@ -1,4 +1,4 @@
-//! IndexedDB connections and transactions, and the store disk built on them.
+//! A store's disk, and the IndexedDB connections and transactions that it is built on.
 
 use std::{cell::Cell, rc::Rc};
 
@@ -16,6 +16,184 @@ use web_sys::{DomException, IdbDatabase, IdbTransaction};
 
 use super::{DiskError, MARKER_ROW_KEY, key_to_js, row_from_js, value_to_js};
 use crate::js::{self, DurableDatabase, ListingFactory};
+
+/// A store's disk.
+#[derive(Debug)]
+pub struct Disk {
+    database: Database,
+}
+
+impl Disk {
+    /// Applies a write atomically.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`DiskError::Full`] or [`DiskError::Refused`] if nothing was written.
+    pub async fn write(&self, write: &DiskWrite) -> Result<(), DiskError> {
+        let mut tables: Vec<&str> = write.ops.iter().map(|op| target_table(op).name()).collect();
+        tables.sort_unstable();
+        tables.dedup();
+        let transaction = self.database.begin_write(&tables)?;
+        transaction.issue_requests(|| {
+            write.ops.iter().try_for_each(|op| issue_row_op(&transaction, op))
+        })?;
+        transaction.commit();
+        transaction.wait_for_commit().await
+    }
+
+    /// Creates the database, or upgrades it to the current schema.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`DiskError::Newer`] if the database has a newer schema, or [`DiskError::Refused`]
+    /// if the request fails.
+    pub async fn open_or_create(name: &str) -> Result<Self, DiskError> {
+        let if_missing = IfMissing::Create(vec![initial_row()]);
+        let database = Database::open_at_version(name, DISK_VERSION, &TABLES, if_missing).await?;
+        Self::from_database(database)
+    }
+
+    /// Like [`Disk::open_or_create`], but never creates a missing database.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if the database is missing, has a newer schema, lacks a table or cannot be
+    /// opened.
+    pub async fn upgrade(name: &str) -> Result<Self, DiskError> {
+        let database =
+            Database::open_at_version(name, DISK_VERSION, &TABLES, IfMissing::Fail).await?;
+        Self::from_database(database)
+    }
+
+    /// Opens the database without creating or upgrading it.
+    ///
+    /// # Errors
+    ///
+    /// Returns an error if the database is missing, has a newer schema, lacks a table or cannot be
+    /// opened.
+    pub async fn open(name: &str) -> Result<Self, DiskError> {
+        Self::from_database(Database::open(name).await?)
+    }
+
+    fn from_database(database: Database) -> Result<Self, DiskError> {
+        let found = database.version();
+        if found > DISK_VERSION {
+            return Err(DiskError::Newer { found, known: DISK_VERSION });
+        }
+        let existing = database.table_names();
+        let missing = |table: &Table| !existing.iter().any(|name| name == table.name());
+        if let Some(table) = Table::ALL.into_iter().find(missing) {
+            return Err(DiskError::NoTable { table });
+        }
+        Ok(Self { database })
+    }
+
+    /// Reads all rows in one transaction. A new disk yields an empty image.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`DiskError::BadRow`] for an invalid row, [`DiskError::Emptied`] if the database was
+    /// cleared externally, or [`DiskError::Refused`] if the read fails.
+    pub async fn load(&self) -> Result<DiskImage, DiskError> {
+        let transaction = self.database.begin_read(&TABLES)?;
+        let mut requests = Vec::new();
+        for table in Table::ALL {
+            let rows = transaction.table(table.name())?;
+            let keys =
+                rows.get_all_keys(None, None).map_err(|error| to_disk_error("read", &error))?;
+            let values = rows.get_all(None, None).map_err(|error| to_disk_error("read", &error))?;
+            requests.push((table, keys, values));
+        }
+        transaction.wait_for_commit().await?;
+        let mut image = DiskImage::default();
+        for (table, keys, values) in &requests {
+            let keys = read_result_array(keys)?;
+            let values = read_result_array(values)?;
+            for (key, value) in keys.iter().zip(values.iter()) {
+                let row = row_from_js(*table, &key, &value).map_err(|error| DiskError::BadRow {
+                    table: *table,
+                    reason: error.to_string(),
+                })?;
+                image.rows.extend(row);
+            }
+        }
+        match &image.rows[..] {
+            [] => Err(DiskError::Emptied),
+            [only] if *only == initial_row() => Ok(DiskImage::default()),
+            _ => Ok(image),
+        }
+    }
+
+    /// Resets the disk to its initial state. If even the initial row does not fit, the disk is left
+    /// empty, and [`Disk::load`] reports [`DiskError::Emptied`] until it is wiped again.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`DiskError::Refused`] if the transaction fails, in which case nothing is removed.
+    pub async fn wipe(&self) -> Result<(), DiskError> {
+        match self.replace_all(Some(&initial_row())).await {
+            // No space for the initial row, so only clear the tables.
+            Err(DiskError::Full) => self.replace_all(None).await,
+            result => result,
+        }
+    }
+
+    async fn replace_all(&self, row: Option<&Row>) -> Result<(), DiskError> {
+        let transaction = self.database.begin_write(&TABLES)?;
+        transaction.issue_requests(|| {
+            for table in TABLES {
+                transaction
+                    .table(table)?
+                    .clear()
+                    .map_err(|error| to_disk_error("clear", &error))?;
+            }
+            row.map_or(Ok(()), |row| issue_row_op(&transaction, &RowOp::Put(row.clone())))
+        })?;
+        transaction.wait_for_commit().await
+    }
+
+    /// Test hook: writes `count` to the marker row.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`DiskError::Refused`] if the write fails.
+    pub async fn write_marker(&self, count: u32) -> Result<(), DiskError> {
+        let transaction = self.database.begin_write(&[Table::Meta.name()])?;
+        let value = js::new_object(&[("count", JsValue::from(count))]);
+        let key = JsValue::from_str(MARKER_ROW_KEY);
+        transaction.issue_requests(|| {
+            transaction
+                .table(Table::Meta.name())?
+                .put(&value, Some(&key))
+                .map(drop)
+                .map_err(|error| to_disk_error("put", &error))
+        })?;
+        transaction.wait_for_commit().await
+    }
+}
+
+fn issue_row_op(transaction: &Transaction, op: &RowOp) -> Result<(), DiskError> {
+    let table = transaction.table(target_table(op).name())?;
+    match op {
+        RowOp::Put(row) => table
+            .put(&value_to_js(row), Some(&key_to_js(&row.key)))
+            .map(drop)
+            .map_err(|error| to_disk_error("put", &error)),
+        RowOp::Delete(key) => table
+            .delete(Query::Key(key_to_js(key)))
+            .map(drop)
+            .map_err(|error| to_disk_error("delete", &error)),
+        // IndexedDB rejects empty key ranges.
+        RowOp::DeleteRange { from, to } if from >= to => Ok(()),
+        RowOp::DeleteRange { from, to } => {
+            let (from, to) = (key_to_js(from), key_to_js(to));
+            KeyRange::bound(&from, &to, Some(false), Some(true))
+                .and_then(|range| table.delete(Query::KeyRange(range)))
+                .map(drop)
+                .map_err(|error| to_disk_error("delete a range", &error))
+        }
+    }
+}
 
 /// An entry of `indexedDB.databases()`.
 #[derive(Deserialize)]
@@ -266,12 +444,6 @@ impl Transaction {
     }
 }
 
-/// A store's disk.
-#[derive(Debug)]
-pub struct Disk {
-    database: Database,
-}
-
 const TABLES: [&str; Table::ALL.len()] = {
     let mut names = [""; Table::ALL.len()];
     let mut at = 0;
@@ -288,182 +460,10 @@ fn initial_row() -> Row {
     rows::encode(RowKey::LastCycle, &Content::LastCycle(Cycle::ZERO))
 }
 
-impl Disk {
-    /// Creates the database, or upgrades it to the current schema.
-    ///
-    /// # Errors
-    ///
-    /// Returns [`DiskError::Newer`] if the database has a newer schema, or [`DiskError::Refused`]
-    /// if the request fails.
-    pub async fn open_or_create(name: &str) -> Result<Self, DiskError> {
-        let if_missing = IfMissing::Create(vec![initial_row()]);
-        let database = Database::open_at_version(name, DISK_VERSION, &TABLES, if_missing).await?;
-        Self::from_database(database)
-    }
-
-    /// Like [`Disk::open_or_create`], but never creates a missing database.
-    ///
-    /// # Errors
-    ///
-    /// Returns an error if the database is missing, has a newer schema, lacks a table or cannot be
-    /// opened.
-    pub async fn upgrade(name: &str) -> Result<Self, DiskError> {
-        let database =
-            Database::open_at_version(name, DISK_VERSION, &TABLES, IfMissing::Fail).await?;
-        Self::from_database(database)
-    }
-
-    /// Opens the database without creating or upgrading it.
-    ///
-    /// # Errors
-    ///
-    /// Returns an error if the database is missing, has a newer schema, lacks a table or cannot be
-    /// opened.
-    pub async fn open(name: &str) -> Result<Self, DiskError> {
-        Self::from_database(Database::open(name).await?)
-    }
-
-    fn from_database(database: Database) -> Result<Self, DiskError> {
-        let found = database.version();
-        if found > DISK_VERSION {
-            return Err(DiskError::Newer { found, known: DISK_VERSION });
-        }
-        let existing = database.table_names();
-        let missing = |table: &Table| !existing.iter().any(|name| name == table.name());
-        if let Some(table) = Table::ALL.into_iter().find(missing) {
-            return Err(DiskError::NoTable { table });
-        }
-        Ok(Self { database })
-    }
-
-    /// Reads all rows in one transaction. A new disk yields an empty image.
-    ///
-    /// # Errors
-    ///
-    /// Returns [`DiskError::BadRow`] for an invalid row, [`DiskError::Emptied`] if the database was
-    /// cleared externally, or [`DiskError::Refused`] if the read fails.
-    pub async fn load(&self) -> Result<DiskImage, DiskError> {
-        let transaction = self.database.begin_read(&TABLES)?;
-        let mut requests = Vec::new();
-        for table in Table::ALL {
-            let rows = transaction.table(table.name())?;
-            let keys =
-                rows.get_all_keys(None, None).map_err(|error| to_disk_error("read", &error))?;
-            let values = rows.get_all(None, None).map_err(|error| to_disk_error("read", &error))?;
-            requests.push((table, keys, values));
-        }
-        transaction.wait_for_commit().await?;
-        let mut image = DiskImage::default();
-        for (table, keys, values) in &requests {
-            let keys = read_result_array(keys)?;
-            let values = read_result_array(values)?;
-            for (key, value) in keys.iter().zip(values.iter()) {
-                let row = row_from_js(*table, &key, &value).map_err(|error| DiskError::BadRow {
-                    table: *table,
-                    reason: error.to_string(),
-                })?;
-                image.rows.extend(row);
-            }
-        }
-        match &image.rows[..] {
-            [] => Err(DiskError::Emptied),
-            [only] if *only == initial_row() => Ok(DiskImage::default()),
-            _ => Ok(image),
-        }
-    }
-
-    /// Applies a write atomically.
-    ///
-    /// # Errors
-    ///
-    /// Returns [`DiskError::Full`] or [`DiskError::Refused`] if nothing was written.
-    pub async fn write(&self, write: &DiskWrite) -> Result<(), DiskError> {
-        let mut tables: Vec<&str> = write.ops.iter().map(|op| target_table(op).name()).collect();
-        tables.sort_unstable();
-        tables.dedup();
-        let transaction = self.database.begin_write(&tables)?;
-        transaction.issue_requests(|| {
-            write.ops.iter().try_for_each(|op| issue_row_op(&transaction, op))
-        })?;
-        transaction.commit();
-        transaction.wait_for_commit().await
-    }
-
-    /// Resets the disk to its initial state. If even the initial row does not fit, the disk is left
-    /// empty, and [`Disk::load`] reports [`DiskError::Emptied`] until it is wiped again.
-    ///
-    /// # Errors
-    ///
-    /// Returns [`DiskError::Refused`] if the transaction fails, in which case nothing is removed.
-    pub async fn wipe(&self) -> Result<(), DiskError> {
-        match self.replace_all(Some(&initial_row())).await {
-            // No space for the initial row, so only clear the tables.
-            Err(DiskError::Full) => self.replace_all(None).await,
-            result => result,
-        }
-    }
-
-    async fn replace_all(&self, row: Option<&Row>) -> Result<(), DiskError> {
-        let transaction = self.database.begin_write(&TABLES)?;
-        transaction.issue_requests(|| {
-            for table in TABLES {
-                transaction
-                    .table(table)?
-                    .clear()
-                    .map_err(|error| to_disk_error("clear", &error))?;
-            }
-            row.map_or(Ok(()), |row| issue_row_op(&transaction, &RowOp::Put(row.clone())))
-        })?;
-        transaction.wait_for_commit().await
-    }
-
-    /// Test hook: writes `count` to the marker row.
-    ///
-    /// # Errors
-    ///
-    /// Returns [`DiskError::Refused`] if the write fails.
-    pub async fn write_marker(&self, count: u32) -> Result<(), DiskError> {
-        let transaction = self.database.begin_write(&[Table::Meta.name()])?;
-        let value = js::new_object(&[("count", JsValue::from(count))]);
-        let key = JsValue::from_str(MARKER_ROW_KEY);
-        transaction.issue_requests(|| {
-            transaction
-                .table(Table::Meta.name())?
-                .put(&value, Some(&key))
-                .map(drop)
-                .map_err(|error| to_disk_error("put", &error))
-        })?;
-        transaction.wait_for_commit().await
-    }
-}
-
 const fn target_table(op: &RowOp) -> Table {
     match op {
         RowOp::Put(Row { key, .. }) | RowOp::Delete(key) | RowOp::DeleteRange { from: key, .. } => {
             key.table()
-        }
-    }
-}
-
-fn issue_row_op(transaction: &Transaction, op: &RowOp) -> Result<(), DiskError> {
-    let table = transaction.table(target_table(op).name())?;
-    match op {
-        RowOp::Put(row) => table
-            .put(&value_to_js(row), Some(&key_to_js(&row.key)))
-            .map(drop)
-            .map_err(|error| to_disk_error("put", &error)),
-        RowOp::Delete(key) => table
-            .delete(Query::Key(key_to_js(key)))
-            .map(drop)
-            .map_err(|error| to_disk_error("delete", &error)),
-        // IndexedDB rejects empty key ranges.
-        RowOp::DeleteRange { from, to } if from >= to => Ok(()),
-        RowOp::DeleteRange { from, to } => {
-            let (from, to) = (key_to_js(from), key_to_js(to));
-            KeyRange::bound(&from, &to, Some(false), Some(true))
-                .and_then(|range| table.delete(Query::KeyRange(range)))
-                .map(drop)
-                .map_err(|error| to_disk_error("delete a range", &error))
         }
     }
 }

@@ -5,7 +5,7 @@ mod job;
 
 use std::cell::Cell;
 
-use cluster::{HistoryChecker, HistoryEvent, Server, replay::Playback};
+use cluster::{HistoryChecker, HistoryEvent, replay::Playback};
 use js_sys::{ArrayBuffer, WebAssembly::Memory};
 use protocol::{COPY_PREFIX, ClusterName, ReplayError, ReplayJob, ReplayResult};
 use types::{codec, time::VirtualTime};
@@ -63,7 +63,7 @@ pub(crate) fn run() {
 
 /// Evicts half of the keyframes if memory exceeds `limit`, then raises the limit to 25% above the
 /// current size. WebAssembly memory never shrinks, but freed memory is reused.
-fn enforce_memory_limit(limit: &mut u32, playback: &mut Option<Playback<Server>>) {
+fn enforce_memory_limit(limit: &mut u32, playback: &mut Option<Playback>) {
     let memory: Memory = wasm_bindgen::memory().unchecked_into();
     let bytes = memory.buffer().unchecked_into::<ArrayBuffer>().byte_length();
     if bytes > *limit {
@@ -74,11 +74,7 @@ fn enforce_memory_limit(limit: &mut u32, playback: &mut Option<Playback<Server>>
     }
 }
 
-fn on_message(
-    message: ToReplay,
-    checker: &mut HistoryChecker,
-    playback: &mut Option<Playback<Server>>,
-) {
+fn on_message(message: ToReplay, checker: &mut HistoryChecker, playback: &mut Option<Playback>) {
     match message {
         ToReplay::Job { id, job, recording } => {
             let result = run_job(&job, &recording, playback, report_progress);
@@ -120,7 +116,7 @@ fn check_history(checker: &mut HistoryChecker, events: &[HistoryEvent]) -> FromR
 /// Builds the cluster that a job should save, or returns `None` if the job does not save one.
 fn build_cluster_to_save(
     job: ReplayJob,
-    run: &Playback<Server>,
+    run: &Playback,
 ) -> Option<Result<NewCluster, ReplayError>> {
     let new = match job {
         ReplayJob::OnRealDisks { stem, settings, .. } => {

@@ -21,73 +21,11 @@ use super::{
 use crate::{
     Bug,
     contents::RegionRows,
-    data::{self, Data},
+    data::Data,
     rows::{PeerState, RegionState},
     sessions::Sessions,
     snapshot::Unpacked,
 };
-
-/// A complete, verified snapshot whose pairs are being written to the data rows.
-#[derive(Debug, Clone, Serialize)]
-pub(crate) struct Installing {
-    last: LogPosition,
-    region: Region,
-    conf_state: ConfState,
-    data: Data,
-    sessions: Sessions,
-    /// The column family and key of the last key-value pair written.
-    last_written: Option<(ColumnFamily, Bytes)>,
-    /// The number of key-value pairs written so far.
-    written: u64,
-    /// Whether the final batch of key-value pairs has been staged for writing.
-    is_written: bool,
-}
-
-impl Installing {
-    /// Decodes a complete snapshot. Returns `None` if it is corrupt.
-    pub(crate) fn new(receiving: Receiving, conf_state: ConfState) -> Option<Self> {
-        let last = receiving.last();
-        let Unpacked { region, data, sessions } = receiving.into_payload()?;
-        Some(Self {
-            last,
-            region,
-            conf_state,
-            data,
-            sessions,
-            last_written: None,
-            written: 0,
-            is_written: false,
-        })
-    }
-
-    /// Recovers the snapshot of a region in the `Applying` state after a restart. Returns `None` if
-    /// its rows are inconsistent.
-    pub(crate) fn from_rows(rows: &RegionRows) -> Option<Self> {
-        let state = rows.region.as_ref()?;
-        let receiving = Receiving::from_rows(rows.snapshot.clone()?, &rows.chunks)?;
-        let matches_region = receiving.last() == rows.apply.as_ref()?.truncated
-            && receiving.header().region == state.region;
-        Self::new(receiving, state.conf_state.clone()).filter(|_| matches_region)
-    }
-
-    pub(crate) fn into_parts(self) -> (Data, Sessions) {
-        (self.data, self.sessions)
-    }
-
-    /// The installation progress, for display in the UI.
-    pub(crate) fn state(&self) -> SnapshotState {
-        SnapshotState::Applying { last: self.last, moved: self.written, of: self.data.len() }
-    }
-
-    fn region_state_op(&self, peer: &Peer, state: PeerState) -> RowOp {
-        peer.storage.region_state_op(RegionState {
-            state,
-            region: self.region.clone(),
-            peer: peer.meta.id,
-            conf_state: self.conf_state.clone(),
-        })
-    }
-}
 
 impl Peer {
     /// Starts installing a snapshot that Raft has accepted. The region claims its new range
@@ -206,17 +144,74 @@ impl Peer {
     /// belongs to other regions.
     pub(crate) fn delete_data_ops(&self) -> Vec<RowOp> {
         let Region { start, end, .. } = &self.region;
-        let mut ops = if self.is_initialized() {
-            self.data.delete_range_ops(start, end)
-        } else if self.rules.injects(Bug::UninitializedPeerClearsRange) {
-            data::clear_range_ops(ColumnFamily::ALL, start, end)
-        } else {
-            Vec::new()
-        };
+        let mut ops =
+            if self.is_initialized() { self.data.delete_range_ops(start, end) } else { Vec::new() };
         if let Some(installing) = &self.installing {
             let Region { start, end, .. } = &installing.region;
             ops.extend(installing.data.delete_range_ops(start, end));
         }
         ops
+    }
+}
+
+/// A complete, verified snapshot whose pairs are being written to the data rows.
+#[derive(Debug, Clone, Serialize)]
+pub(crate) struct Installing {
+    last: LogPosition,
+    region: Region,
+    conf_state: ConfState,
+    data: Data,
+    sessions: Sessions,
+    /// The column family and key of the last key-value pair written.
+    last_written: Option<(ColumnFamily, Bytes)>,
+    /// The number of key-value pairs written so far.
+    written: u64,
+    /// Whether the final batch of key-value pairs has been staged for writing.
+    is_written: bool,
+}
+
+impl Installing {
+    /// Decodes a complete snapshot. Returns `None` if it is corrupt.
+    pub(crate) fn new(receiving: Receiving, conf_state: ConfState) -> Option<Self> {
+        let last = receiving.last();
+        let Unpacked { region, data, sessions } = receiving.into_payload()?;
+        Some(Self {
+            last,
+            region,
+            conf_state,
+            data,
+            sessions,
+            last_written: None,
+            written: 0,
+            is_written: false,
+        })
+    }
+
+    /// Recovers the snapshot of a region in the `Applying` state after a restart. Returns `None` if
+    /// its rows are inconsistent.
+    pub(crate) fn from_rows(rows: &RegionRows) -> Option<Self> {
+        let state = rows.region.as_ref()?;
+        let receiving = Receiving::from_rows(rows.snapshot.clone()?, &rows.chunks)?;
+        let matches_region = receiving.last() == rows.apply.as_ref()?.truncated
+            && receiving.header().region == state.region;
+        Self::new(receiving, state.conf_state.clone()).filter(|_| matches_region)
+    }
+
+    pub(crate) fn into_parts(self) -> (Data, Sessions) {
+        (self.data, self.sessions)
+    }
+
+    /// The installation progress, for display in the UI.
+    pub(crate) fn state(&self) -> SnapshotState {
+        SnapshotState::Applying { last: self.last, moved: self.written, of: self.data.len() }
+    }
+
+    fn region_state_op(&self, peer: &Peer, state: PeerState) -> RowOp {
+        peer.storage.region_state_op(RegionState {
+            state,
+            region: self.region.clone(),
+            peer: peer.meta.id,
+            conf_state: self.conf_state.clone(),
+        })
     }
 }

@@ -13,11 +13,7 @@ use types::{
 };
 
 use super::super::{Peer, PeerContext, merge::SnapshotPoint};
-use crate::{
-    Bug,
-    sessions::Sessions,
-    snapshot::{Chunk, Chunks, Header, Packer},
-};
+use crate::snapshot::{Chunk, Chunks, Header, Packer};
 
 /// The approximate maximum number of bytes encoded in one snapshot generation step. Encoding blocks
 /// the whole store.
@@ -317,16 +313,13 @@ impl Peer {
         let region = Region { epoch, ..self.region.clone() };
         let term = log.term(index)?;
         let chunk_bytes = ctx.options.snapshot_chunk_bytes;
-        let none = Sessions::default();
-        let sessions =
-            if self.rules.injects(Bug::SnapshotWithoutSessions) { &none } else { &self.sessions };
         Some(Box::new(Generation {
             last: LogPosition { index, term },
             prefix_hash: log.prefix_hash(index)?,
             conf_state: self.raft.conf_state().clone(),
             due: ctx.now,
             contents: self.data.summary(),
-            packer: Packer::new(&region, &self.data, sessions, chunk_bytes),
+            packer: Packer::new(&region, &self.data, &self.sessions, chunk_bytes),
             region,
         }))
     }

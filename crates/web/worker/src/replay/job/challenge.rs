@@ -1,7 +1,7 @@
 //! The jobs of a challenge. They use the submission checker, so that the page agrees with it.
 
 use cluster::{
-    ExternalInput, Recording, Segment, Server,
+    ExternalInput, Recording, Segment,
     replay::{Goal, Playback},
 };
 use mutants::RULE_REGISTRIES;
@@ -11,7 +11,7 @@ use submissions::PreparedChallenge;
 
 use super::{no_position_error, prepare_error, seek, unreadable};
 
-pub(super) fn judge(playback: &Playback<Server>, task: &Task) -> Result<Judgment, ReplayError> {
+pub(super) fn judge(playback: &Playback, task: &Task) -> Result<Judgment, ReplayError> {
     let segment = last_segment(&playback.encode_recording())?;
     let challenge = PreparedChallenge::open(task).map_err(prepare_error)?;
     let played =
@@ -29,7 +29,7 @@ pub(super) fn replay_without_bug(
 }
 
 /// Returns the run up to its last action, without that action.
-pub(super) fn undo(playback: &Playback<Server>) -> Result<Recording, ReplayError> {
+pub(super) fn undo(playback: &Playback) -> Result<Recording, ReplayError> {
     let mut segment = last_segment(&playback.encode_recording())?;
     while let Some(recorded) = segment.inputs.pop() {
         segment.end.seq = recorded.at.seq;

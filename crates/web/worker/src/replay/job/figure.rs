@@ -1,16 +1,13 @@
 //! Divides a run into the stages of a figure.
 
-use cluster::{
-    Server,
-    replay::{Goal, Playback},
-};
+use cluster::replay::{Goal, Playback};
 use mutants::RULE_REGISTRIES;
 use protocol::{FigureDraft, ReplayError, shared_figure::MAX_STAGES};
 
 use super::{no_position_error, seek};
 
 /// A stage ends just before the next action, so it shows the result that the author waited for.
-pub(super) fn draft(playback: &mut Playback<Server>) -> Result<FigureDraft, ReplayError> {
+pub(super) fn draft(playback: &mut Playback) -> Result<FigureDraft, ReplayError> {
     let recording = playback.recording_up_to_position().ok_or_else(no_position_error)?;
     let link = recording.encode_link();
     let mut excerpt = Playback::new(recording, RULE_REGISTRIES);

@@ -49,7 +49,7 @@ impl Findings {
 
     /// Replays the last segment of `recording` with the checks, whose results it does not contain.
     fn check(&mut self, recording: Recording, on_progress: OnProgress) -> Result<(), Divergence> {
-        let mut run = Continuation::<Server>::new(recording, RULE_REGISTRIES)?;
+        let mut run = Continuation::new(recording, RULE_REGISTRIES)?;
         let (begin, end) = run.progress();
         for now in sample_times(begin, end) {
             run = run.advance(now)?;
@@ -65,7 +65,7 @@ impl Findings {
 /// Brings `playback` up to date with the recording that the conductor sent along with a job.
 fn update_recording(
     recording: &JobRecording,
-    playback: &mut Option<Playback<Server>>,
+    playback: &mut Option<Playback>,
 ) -> Result<(), ReplayError> {
     match recording {
         JobRecording::Known => {}
@@ -139,7 +139,7 @@ fn prepare_error(reason: impl Display) -> ReplayError {
 pub fn run_job(
     job: &ReplayJob,
     recording: &JobRecording,
-    playback: &mut Option<Playback<Server>>,
+    playback: &mut Option<Playback>,
     on_progress: OnProgress,
 ) -> Result<ReplayResult, ReplayError> {
     update_recording(recording, playback)?;
@@ -205,7 +205,7 @@ pub fn run_job(
 /// player opens, if the run has one.
 fn build_overview(
     run: &OtherRun,
-    playback: &mut Playback<Server>,
+    playback: &mut Playback,
     mut found: Findings,
     on_progress: OnProgress,
 ) -> Result<Box<Overview>, ReplayError> {
@@ -243,7 +243,7 @@ const fn moment_to_seek_goal(ReplayMoment { event, now }: ReplayMoment) -> Goal 
     Goal::Event { event, now }
 }
 
-fn seek(playback: &mut Playback<Server>, goal: Goal) -> Result<(), ReplayError> {
+fn seek(playback: &mut Playback, goal: Goal) -> Result<(), ReplayError> {
     playback.seek(goal).map_err(to_replay_error)
 }
 
@@ -272,7 +272,7 @@ fn sample_times(begin: VirtualTime, end: VirtualTime) -> impl Iterator<Item = Vi
 }
 
 fn sample_frames(
-    playback: &mut Playback<Server>,
+    playback: &mut Playback,
     on_progress: OnProgress,
 ) -> Result<Vec<Frame>, ReplayError> {
     let (begin, end) = playback.span();
@@ -289,7 +289,7 @@ fn sample_frames(
 }
 
 /// Answers a query as a live store or its database would.
-fn answer_query(playback: &Playback<Server>, query: Query) -> Result<Answer, QueryError> {
+fn answer_query(playback: &Playback, query: Query) -> Result<Answer, QueryError> {
     match query {
         Query::Store(store) => {
             let node = playback

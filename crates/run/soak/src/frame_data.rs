@@ -1,0 +1,167 @@
+//! Compares the data in a frame with the stores' memory and disks.
+
+use bytes::Bytes;
+use cluster::simulator::Simulation;
+use frames::{Frame, ProcessStatus, RegionFrame, Standing, StoreFrame};
+use raftstore::{
+    Store,
+    image::MemoryDisk,
+    rows::{self, ApplyState, RegionState},
+};
+use types::{
+    codec,
+    data::{Excerpt, PairExcerpt},
+    disk::RowKey,
+    id::{PeerId, RegionId, StoreId},
+    raft::{ConfState, LogIndex},
+    store::ColumnFamily,
+};
+
+/// A replica, as read from a store or a disk.
+struct Truth {
+    region: RegionId,
+    peer: PeerId,
+    members: ConfState,
+    applied: LogIndex,
+    keys: u64,
+    /// A running store lists only its first pairs.
+    pairs: Vec<(ColumnFamily, Bytes, Bytes)>,
+}
+
+/// Checks the replicas and the data table of the simulation's current frame. Skips a store whose
+/// state the conductor cannot know: one that is late or starting, crashed during a write, or has a
+/// damaged disk.
+///
+/// # Errors
+///
+/// Describes the first difference.
+pub fn check_frame_data(sim: &Simulation, frame: &Frame) -> Result<(), String> {
+    for store in &frame.stores {
+        let Some(replicas) = true_replicas(sim, store) else { continue };
+        for region in &frame.regions {
+            let id = region.region.id;
+            let truth = replicas.iter().find(|truth| truth.region == id);
+            let located = |problem| format!("{id} on {} at {}: {problem}", store.id, frame.now);
+            check_replica(region, store.id, truth).map_err(located)?;
+            if let Some(truth) = truth.filter(|_| id == frame.region.id) {
+                check_row(frame, store.id, truth).map_err(located)?;
+            }
+        }
+    }
+    Ok(())
+}
+
+fn true_replicas(sim: &Simulation, store: &StoreFrame) -> Option<Vec<Truth>> {
+    match store.status {
+        ProcessStatus::Up => sim.node(store.id)?.store().map(replicas_in_memory),
+        // Only a store with a peer of the displayed region reveals a write in progress.
+        ProcessStatus::Crashed if store.peer.is_some() && store.writing.is_none() => {
+            replicas_on_disk(sim.disk(store.id)?)
+        }
+        _ => None,
+    }
+}
+
+fn replicas_in_memory(store: &Store) -> Vec<Truth> {
+    let peers = store.view().peers.into_iter().zip(store.groups());
+    peers
+        .map(|(peer, (_, raft))| Truth {
+            region: peer.region.id,
+            peer: peer.peer,
+            members: raft.conf_state().clone(),
+            applied: peer.applied,
+            keys: peer.data_len,
+            pairs: peer.data,
+        })
+        .collect()
+}
+
+fn replicas_on_disk(disk: &MemoryDisk) -> Option<Vec<Truth>> {
+    let image = disk.image();
+    if image.rows.iter().any(|row| rows::decode(row).is_err()) {
+        return None;
+    }
+    let mut replicas = Vec::new();
+    for row in image.rows.iter().filter(|row| matches!(row.key, RowKey::RegionState { .. })) {
+        let RegionState { state, region, peer, conf_state } =
+            codec::decode(&row.value.bytes).ok()?;
+        if state.is_tombstone() {
+            continue;
+        }
+        let apply = disk.rows().get(&RowKey::ApplyState { region: region.id });
+        let apply = apply.and_then(|value| codec::decode::<ApplyState>(&value.bytes).ok());
+        let pairs: Vec<_> = image
+            .rows
+            .iter()
+            .filter_map(|row| match &row.key {
+                RowKey::Data { cf, key } if state.has_range() && region.contains(key) => {
+                    Some((*cf, key.clone(), row.value.bytes.clone()))
+                }
+                _ => None,
+            })
+            .collect();
+        replicas.push(Truth {
+            region: region.id,
+            peer,
+            members: conf_state,
+            applied: apply.map(|apply| apply.applied).unwrap_or_default(),
+            keys: pairs.len() as u64,
+            pairs,
+        });
+    }
+    Some(replicas)
+}
+
+fn check_replica(
+    region: &RegionFrame,
+    store: StoreId,
+    truth: Option<&Truth>,
+) -> Result<(), String> {
+    let (shown, truth) = match (region.replica_on(store), truth) {
+        (None, None) => return Ok(()),
+        // The store holds these keys in its replica of the parent.
+        (Some(shown), None) if shown.standing == Standing::Unsplit => return Ok(()),
+        (Some(shown), Some(truth)) => (shown, truth),
+        (shown, _) => return Err(format!("the replica is wrongly shown as {shown:?}")),
+    };
+    let data = shown.data.as_ref().ok_or("the data is unknown")?;
+    let first = truth.pairs.iter().take(data.first.len()).map(|(cf, key, value)| PairExcerpt {
+        cf: *cf,
+        key: Excerpt::new(key),
+        value: Excerpt::new(value),
+    });
+    let bytes: usize = truth.pairs.iter().map(|(_, key, value)| key.len() + value.len()).sum();
+    let is_listed_whole = truth.pairs.len() as u64 == truth.keys;
+    let is_right = shown.applied == truth.applied
+        && (shown.standing == Standing::Learner) == truth.members.learners.contains(&truth.peer)
+        && (shown.standing == Standing::Uninitialized) != truth.members.contains(truth.peer)
+        && data.keys == truth.keys
+        && (data.bytes == bytes as u64 || !is_listed_whole)
+        && first.eq(data.first.iter().cloned());
+    if is_right {
+        return Ok(());
+    }
+    let Truth { applied, keys, members, .. } = truth;
+    Err(format!("{shown:?}, but applied {applied}, {keys} keys, {bytes} bytes, {members:?}"))
+}
+
+fn check_row(frame: &Frame, store: StoreId, truth: &Truth) -> Result<(), String> {
+    let table = frame.data.as_ref().ok_or("the frame has no table")?;
+    let row = table.rows.iter().find(|row| row.store == store).ok_or("the table has no row")?;
+    if (truth.pairs.len() as u64) < truth.keys {
+        return Ok(());
+    }
+    for (key, shown) in table.keys.iter().zip(&row.values) {
+        let found = truth.pairs.iter().find(|(cf, stored, _)| *cf == key.cf && *stored == key.key);
+        let value = found.map(|(_, _, value)| Excerpt::new(value));
+        if *shown != value {
+            return Err(format!("{key:?} is shown as {shown:?}, but is {value:?}"));
+        }
+    }
+    let stored = truth.pairs.iter().filter(|(_, key, _)| frame.region.contains(key)).count();
+    let is_window = table.has_earlier || table.has_later;
+    if !is_window && row.values.iter().flatten().count() != stored {
+        return Err(format!("the table omits some of {stored} keys, and does not say so"));
+    }
+    Ok(())
+}
