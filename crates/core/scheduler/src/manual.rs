@@ -46,10 +46,8 @@ pub fn plan_steps(
         }
         OperatorRequest::RemovePeer { store, .. } => {
             let peer = peer_on(store)?;
-            // A new leader reports every follower as pending until it has heard from it.
-            let successor = ctx.best_successor(info, &[]);
-            let steps = steps::plan_remove_peer(ctx, info, store, successor);
-            let steps = steps.ok_or(AdminError::NoSuccessor)?;
+            let steps =
+                steps::plan_remove_peer(ctx, info, store, None).ok_or(AdminError::NoSuccessor)?;
             if info.needs_for_quorum(peer) {
                 return Err(AdminError::UnsafeChange);
             }

@@ -82,20 +82,22 @@ pub fn plan_add_peer(options: &SchedulerOptions, peer: PeerMeta) -> Vec<Operator
 }
 
 /// Returns the steps that remove the peer on store `from`. If it is the leader, leadership is first
-/// transferred to a suitable follower, or else to `fallback`. Returns `None` if `from` has no peer
-/// or there is no successor.
+/// transferred to a usable follower, or else to the peer that the operator has `added`, or else to
+/// a pending follower: a new leader reports every follower as pending until it has heard from it.
+/// Returns `None` if `from` has no peer or there is no successor.
 #[must_use]
 pub fn plan_remove_peer(
     ctx: &PlanContext<'_>,
     info: &RegionInfo,
     from: StoreId,
-    fallback: Option<PeerMeta>,
+    added: Option<PeerMeta>,
 ) -> Option<Vec<OperatorStep>> {
     let peer = info.region.peer_on(from)?;
     let mut steps = Vec::new();
     if info.leader_store() == Some(from) {
-        let eligible = ctx.best_successor(info, &[]).filter(|to| ctx.can_lead(info, *to));
-        let to = eligible.or(fallback)?;
+        let follower = ctx.best_successor(info, &[]);
+        let usable = follower.filter(|to| ctx.can_lead(info, *to));
+        let to = usable.or(added).or(follower)?;
         steps.push(OperatorStep::TransferLeader { to });
     }
     steps.push(OperatorStep::RemovePeer { peer });

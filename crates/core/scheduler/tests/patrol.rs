@@ -532,8 +532,8 @@ fn scheduling_waits_for_heartbeats_or_timeout() {
     }
     rig.restart().expect("restart should succeed");
     let until = rig.wake_at.expect("prepare timeout should be scheduled");
-    assert_eq!(until, rig.now.plus(300 * SECOND_US));
-    rig.advance_us(300 * SECOND_US - 1);
+    assert_eq!(until, rig.now.plus(5 * SECOND_US));
+    rig.advance_us(5 * SECOND_US - 1);
     assert!(!rig.scheduler.is_prepared());
     rig.advance_us(1);
     assert!(rig.scheduler.is_prepared());

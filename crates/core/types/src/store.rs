@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 use crate::{
     id::{ClientId, PeerId, RegionId, StoreId},
     merge::{Merge, MergeMessage},
-    raft::{ConfChange, LogIndex, LogPosition, Message, MessageKind, Term},
+    raft::{LogIndex, LogPosition, Message, MessageKind, Term},
     replica_read::{Consistency, NotReady},
     scheduler::OperatorStep,
 };
@@ -418,7 +418,7 @@ pub struct Split {
     pub new_peers: Vec<PeerId>,
 }
 
-/// The content of [`ConfChange::context`].
+/// The content of [`ConfChange::context`](crate::raft::ConfChange::context).
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChangeContext {
     /// The region's epoch when the change was proposed.
@@ -433,8 +433,6 @@ pub struct ChangeContext {
 pub enum AdminCommand {
     /// Transfers leadership. A follower forwards the request to its leader.
     TransferLeader { to: PeerId },
-    /// Proposes a membership change. Only the leader can do this.
-    ChangePeers { change: ConfChange },
     /// Compacts the peer's own log.
     CompactLog {
         /// The number of applied entries to keep.
@@ -446,8 +444,7 @@ pub enum AdminCommand {
     /// election timeout (etcd: `ForgetLeader`).
     ForgetLeader,
     /// Executes an operator step as if it came from the scheduler. If the step adds a peer, it must
-    /// supply the peer's ID. A standalone Raft group, which has no stores or regions, ignores this
-    /// command and those declared below it.
+    /// supply the peer's ID.
     Step(OperatorStep),
     /// Changes several peers at once, with joint consensus. Steps that do not change the membership
     /// are ignored.
@@ -486,10 +483,7 @@ impl AdminCommand {
     #[must_use]
     pub const fn is_membership_change(&self) -> bool {
         match self {
-            Self::ChangePeers { .. }
-            | Self::ChangeJointly(_)
-            | Self::AddVoter { .. }
-            | Self::ChangeVoters { .. } => true,
+            Self::ChangeJointly(_) | Self::AddVoter { .. } | Self::ChangeVoters { .. } => true,
             Self::Step(step) => step.is_membership_change(),
             Self::TransferLeader { .. }
             | Self::CompactLog { .. }

@@ -27,7 +27,6 @@ impl Peer {
                 self.raft.forget_leader();
                 return Ok(AdminState::Done);
             }
-            AdminCommand::ChangePeers { .. } => Err(AdminError::Unsupported),
             AdminCommand::TransferLeader { to } => self.transfer_leader(*to),
             AdminCommand::CompactLog { keep } if ctx.options.dialect.own_compaction => {
                 // 6.824: a server takes its own snapshot, whatever its role, and tells nobody.

@@ -25,7 +25,7 @@ impl Store {
         let AdminRequest { region, command } = request;
         let is_fixed = self.options.dialect.fixed_membership && command.is_membership_change();
         let mut result = Err(AdminError::NoPeer(self.id));
-        if is_fixed || matches!(command, AdminCommand::ChangePeers { .. }) {
+        if is_fixed {
             self.count_rejected_input(Refused::AdminCommand);
             result = Err(AdminError::Unsupported);
         } else if let AdminCommand::Step(OperatorStep::Merge { target }) = command {

@@ -228,10 +228,7 @@ fn rejected_inputs_are_counted_and_ignored() {
         let body = append_message((5, 5), vec![entry], 5);
         Input::Message(TestEnv::store_message(2, 1, 6, body))
     };
-    let campaign = AdminRequest {
-        region: R1,
-        command: AdminCommand::ChangePeers { change: types::raft::ConfChange::leave_joint() },
-    };
+    let campaign = AdminRequest { region: RegionId::new(9), command: AdminCommand::Campaign };
     let cases = [
         (change(|m| m.to = peer(2)), Refused::WrongStore),
         (change(|m| m.region = RegionId::new(9)), Refused::UnknownRegion),

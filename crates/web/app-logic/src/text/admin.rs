@@ -19,9 +19,7 @@ use crate::text::{
 pub(crate) fn describe_admin_command(command: &AdminCommand, store: StoreId) -> Message {
     match command {
         AdminCommand::TransferLeader { .. } => store_message(key!("done-transfer"), store),
-        AdminCommand::ChangePeers { .. } | AdminCommand::ChangeJointly(_) => {
-            store_message(key!("done-change-peers"), store)
-        }
+        AdminCommand::ChangeJointly(_) => store_message(key!("done-change-peers"), store),
         AdminCommand::CompactLog { keep } => {
             message!(store_message(key!("done-compact"), store), keep = *keep as usize)
         }
