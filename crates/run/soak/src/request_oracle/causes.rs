@@ -54,7 +54,9 @@ pub(super) fn is_true(
                 || replicas.len() < region.peers.len()
         }
         AdminError::NoSuccessor => {
-            members().count() < 2
+            // Learners and outgoing voters cannot take over.
+            replicas.iter().any(|replica| replica.raft.conf_state().voters.len() == 1)
+                || members().count() < 2
                 || !members().all(is_healthy)
                 || has_reported_down_peer(region, sim)
         }

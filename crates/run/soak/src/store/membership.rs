@@ -60,10 +60,10 @@ impl SoakRun {
         for known in self.scheduler_memberships() {
             all.entry(known.region.id).or_insert(known);
         }
-        let merged = self.merged_regions();
+        let merged = &self.merged_regions;
         in_core.retain(|id, _| !merged.contains_key(id));
         all.retain(|id, _| !merged.contains_key(id));
-        let unavailable = self.find_unavailable_regions(&in_core, &all, &merged);
+        let unavailable = self.find_unavailable_regions(&in_core, &all, merged);
         all.into_iter()
             .map(|(id, membership)| (id, self.latest_region(membership.region, &unavailable)))
             .collect()

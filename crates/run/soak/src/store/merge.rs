@@ -1,12 +1,7 @@
-//! Region merges in a multi-region run: the simulated operator's merge command, and the merged
-//! regions that the final checks must leave out.
-
-use std::collections::BTreeMap;
+//! The simulated operator's merge command.
 
 use frames::action::Action;
-use raftstore::rows::PeerState;
 use types::{
-    id::RegionId,
     scheduler::{OperatorReason, OperatorRequest, OperatorStep, OperatorView},
     store::{AdminCommand, PeerMeta},
 };
@@ -49,17 +44,5 @@ impl SoakRun {
             }
             _ => {}
         }
-    }
-
-    /// Maps each merged region to its target, according to the tombstones on all disks.
-    pub(super) fn merged_regions(&self) -> BTreeMap<RegionId, RegionId> {
-        self.store_ids()
-            .into_iter()
-            .flat_map(|store| self.region_states(store))
-            .filter_map(|row| match row.state {
-                PeerState::Merged { target } => Some((row.region.id, target)),
-                _ => None,
-            })
-            .collect()
     }
 }

@@ -36,10 +36,11 @@ use reason::Reason;
 use scheduler::Scheduler;
 use text::format_operation;
 use types::{
-    id::StoreId,
+    id::{RegionId, StoreId},
     io::Stop,
     scheduler::{OperatorEnd, OperatorView},
     time::VirtualTime,
+    view::FactBody,
 };
 
 use super::{
@@ -102,6 +103,9 @@ struct SoakRun {
     client_history: cluster::History,
     message_faults: MessageFaults,
     operator: Operator,
+    /// The target of each region that was merged. The disks may no longer show it, because a wiped
+    /// one loses its tombstones.
+    merged_regions: BTreeMap<RegionId, RegionId>,
     /// How the current fault of a leader ends, or `None` if there is no such fault.
     recovery: Option<leader_faults::Recovery>,
     /// With an injected bug, the run continues after an illegal message, until an invariant is
@@ -140,6 +144,7 @@ impl SoakRun {
         let mut soak_run = Self {
             message_faults,
             operator,
+            merged_regions: BTreeMap::new(),
             recovery: None,
             has_injected_bug: bug.is_some(),
             scheduler_changes: quorum_loss::SchedulerChanges::default(),
@@ -277,6 +282,11 @@ impl SoakRun {
                     self.corrupt_starts += 1;
                 }
                 HostEvent::Stopped(stop) => return Err(Reason::Stopped(store, stop)),
+                HostEvent::Fact(fact) => {
+                    if let FactBody::Merged { target } = fact.body {
+                        self.merged_regions.insert(fact.region, target);
+                    }
+                }
                 _ => {}
             }
         }

@@ -181,7 +181,7 @@ impl SoakRun {
             unavailable(&seen.region).is_none_or(|latest| latest.region.peer(seen.peer).is_some())
         });
         // A source peer stays until its store applies the merge, which needs the target's quorum.
-        let merged = self.merged_regions();
+        let merged = &self.merged_regions;
         peers.retain(|seen| {
             let mut targets = std::iter::successors(merged.get(&seen.region), |id| merged.get(id));
             !targets.any(|id| unavailable(id).is_some())

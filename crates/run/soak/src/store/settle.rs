@@ -107,8 +107,10 @@ impl SoakRun {
     /// Waits until the core has converged without a new write, which would hide a follower that
     /// lags until the next one.
     fn wait_for_idle_convergence(&mut self) -> Result<(), Reason> {
-        // Without a no-op entry, only a write commits the entries of earlier terms.
-        if !self.sim.conductor().settings().dialect().no_op_on_election {
+        // Without a no-op entry, only a write commits the entries of earlier terms. And only a
+        // write deposes a leader whose disk is full.
+        let has_no_op = self.sim.conductor().settings().dialect().no_op_on_election;
+        if !has_no_op || self.plan.lasting_fault == LastingFault::DiskFull {
             return Ok(());
         }
         let end = self.convergence_deadline_from(self.now());

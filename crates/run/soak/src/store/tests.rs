@@ -7,7 +7,7 @@ use raft::quorum::VoteResult;
 use types::{
     id::{OperationId, RegionId, StoreId},
     raft::{ConfState, Preset},
-    scheduler::OperatorRequest,
+    scheduler::{OperatorRequest, OperatorStep},
     settings::Settings,
     store::AdminCommand,
     time::US_PER_MS,
@@ -470,4 +470,25 @@ fn illegal_message_is_a_failure() {
     assert_eq!(soak_run.check_no_illegal_message(first), Ok(()));
     soak_run.sim.run_ms(200);
     assert_eq!(soak_run.check_no_illegal_message(first), Err(Reason::IllegalMessage(first)));
+}
+
+/// The only replicas of two regions merge, and then their store is wiped, with the tombstone.
+#[test]
+fn merge_is_known_after_its_disk_is_wiped() {
+    let mut soak_run = quiet_run();
+    let (source, store) = (RegionId::new(1), StoreId::new(1));
+    soak_run.act(Action::Set { name: "repair".to_owned(), value: 0 });
+    let send = |soak_run: &mut SoakRun, command| {
+        let (leader, _) = soak_run.leader_of(source).expect("no leader");
+        soak_run.send_admin_command(leader, source, command);
+        soak_run.run_ms(3_000).expect("invariant violated");
+    };
+    send(&mut soak_run, AdminCommand::ChangeVoters { voters: vec![store] });
+    send(&mut soak_run, AdminCommand::Step(OperatorStep::Split { key: Some("m".into()) }));
+    let target = soak_run.region_of(b"m").expect("no region");
+    send(&mut soak_run, AdminCommand::Step(OperatorStep::Merge { target }));
+    soak_run.make_store_unavailable(store, Loss::Wiped);
+    soak_run.plan.core.retain(|other| *other != store);
+    let end = soak_run.wait_for_all_regions();
+    assert_eq!(end, Ok(End::Unavailable(ExpectedUnavailable::DisksWiped)));
 }

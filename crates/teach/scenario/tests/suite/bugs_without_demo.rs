@@ -22,7 +22,7 @@ fn soak_detects_store_bugs_that_have_no_dedicated_test() {
         .iter()
         .map(|bug| bug.name)
         .filter(|name| !BUG_DEMOS.contains(name) && !STORE_BUGS_WITH_OWN_TEST.contains(name))
-        // `mutants/tests/suite/merge` has a test for each of these.
+        // `mutants/tests/suite/merge.rs` has a test for each of these.
         .filter(|name| !name.starts_with("merge_"))
         .collect();
     let missed = map_on_two_threads(remaining, |name| (!is_detected_by_soak(name)).then_some(name));

@@ -7,9 +7,13 @@ use types::time::US_PER_MS;
 
 /// Runs the comma-separated lines of `script` on five stores, of which S1 leads.
 fn play(replicas: u64, script: &str) {
+    play_with(&format!("replicas = {replicas}"), script);
+}
+
+fn play_with(settings: &str, script: &str) {
     let script = format!("campaign S1, leads(S1), run 1 s, {script}");
     let lines: Vec<&str> = script.split(", ").collect();
-    let settings = format!(r#"{{ preset = "raft", scheduler = "on", replicas = {replicas} }}"#);
+    let settings = format!(r#"{{ preset = "raft", scheduler = "on", {settings} }}"#);
     let file = format!("settings = {settings}\nbefore = {lines:?}");
     let scenario = Scenario::read("case", &file).expect("invalid script");
 
@@ -67,5 +71,33 @@ fn split_does_not_wait_for_a_paused_leader() {
         5,
         "put a = 1, run 1 s, compact S1, pause S1, run 2 s, split m, run 2 s, \
          regions = 2 within 1 ms",
+    );
+}
+
+#[test]
+fn region_of_a_new_leader_is_merged() {
+    play(
+        5,
+        "split m, run 1 s, change R2 to S2 S3 S4 S5, run 3 s, compact S1, run 1 s, transfer S2, \
+         leads(S2), run 1 s, transfer S1, merge R1 into R2, run 5 s, regions = 1",
+    );
+}
+
+#[test]
+fn dead_region_does_not_delay_repair_after_a_scheduler_restart() {
+    play_with(
+        r#"replicas = 3, repair = "on", store_down_ms = 10000"#,
+        "split m, run 1 s, change R2 to S3 S4 S5, run 3 s, crash S3 S4, run 1 s, \
+         crash scheduler, restart scheduler, members(R1) = S1 S2 S5 within 15 s",
+    );
+}
+
+/// The outgoing voter is still a member, but cannot take over.
+#[test]
+fn only_incoming_voter_is_not_removed() {
+    play(
+        3,
+        "change R1 to S1, run 3 s, change R1 to S2, run 80 ms, \
+         remove S2 via S1, run 3 s, members(R1) = S2",
     );
 }
