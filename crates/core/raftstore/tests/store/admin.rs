@@ -1,12 +1,13 @@
 //! Tests for the results of membership and split commands.
 
 use types::{
-    id::PeerId,
-    scheduler::{OperatorStep, ToScheduler},
-    store::AdminCommand,
+    id::{PeerId, StoreId},
+    io::Input,
+    scheduler::{FromScheduler, OperatorStep, ToScheduler},
+    store::{AdminCommand, ReplyError},
 };
 
-use harness::store::{R1, R2, TestEnv, config, peer, region, to_bytes};
+use harness::store::{R1, R2, TestEnv, config, peer, put, region, to_bytes};
 
 /// Three voters, and a learner on store 4.
 fn cluster_with_learner() -> TestEnv {
@@ -73,4 +74,32 @@ fn only_leader_store_reports_leadership() {
         assert_eq!(store.is_leader_of(R1), n == leader, "S{n}");
         assert!(!store.is_leader_of(R2), "S{n}");
     }
+}
+
+#[test]
+fn automatic_step_adds_a_learner_instead_of_a_voter() {
+    let mut env = TestEnv::with_options(4, 3, config(1, 1, 1).options);
+    env.write(R1, "a", "1");
+    let leader = env.wait_for_leader_of(R1);
+    let epoch = env.region_on(leader, R1).epoch;
+    let step = OperatorStep::AddPeer { peer: peer(4) };
+    let message = FromScheduler::Step { region: R1, epoch, step, is_automatic: true };
+    env.deliver(leader, Input::FromScheduler(message));
+    env.run_ms(1_000);
+    let row = env.node(leader).region_state(R1).expect("row should exist");
+    assert_eq!(row.conf_state.learners, [PeerId::new(4)]);
+}
+
+#[test]
+fn destroyed_leader_replies_to_its_pending_requests() {
+    let mut env = TestEnv::new(3);
+    let old = env.wait_for_leader_of(R1);
+    env.isolated.insert(StoreId::new(old));
+    let request = env.submit(old, put("a", "1"));
+    env.run_ms(3_000);
+    env.run_step(R1, OperatorStep::RemovePeer { peer: peer(old) });
+    env.isolated.clear();
+    env.run_ms(1_000);
+    let results: Vec<_> = env.replies_to(request).iter().map(|reply| &reply.result).collect();
+    assert_eq!(results, [&Err(ReplyError::Undetermined { region: R1 })]);
 }

@@ -21,6 +21,7 @@ mod removed;
 mod replica_reads;
 mod settings;
 mod snapshots;
+mod splits;
 // The scripts are files, which a browser cannot read.
 #[cfg(not(target_arch = "wasm32"))]
 mod transcripts;

@@ -1,5 +1,5 @@
 //! Transcript tests: each file in `scripts/` drives a cluster with [`runner::Command`]s, and
-//! records how its regions change. CONTRIBUTING.md explains how to add and update them.
+//! records how its regions change. tests/README.md explains how to add and update them.
 
 mod format;
 mod runner;
