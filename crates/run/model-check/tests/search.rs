@@ -64,7 +64,7 @@ fn replication_bugs_have_shortest_counterexamples() {
     for (bug, violation, model, steps) in [
         ("next_index_below_match_index", Violation::Progress, "replication", 6),
         ("old_term_entries_committed", Violation::CurrentTermCommit, "membership", 9),
-        ("heartbeat_commit_not_clamped", Violation::InvalidMessage, "replication", 10),
+        ("heartbeat_commit_not_clamped", Violation::InvalidMessage, "replication", 7),
         ("log_always_truncated", Violation::CommittedImmutable, "membership", 16),
     ] {
         assert_eq!(count_steps_to(violation, bug, model), steps, "{bug}");

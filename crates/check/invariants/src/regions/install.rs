@@ -1,53 +1,26 @@
 //! M9: a snapshot atomically replaces the log, applied index, commit index, range and membership.
 
-use types::{
-    id::{RegionId, StoreId},
-    sorted::SortedSet,
-};
-
 use super::region_failure;
 use crate::observation::{DiskChange, PeerOnDisk};
 use crate::violation::{CheckResult, Invariant};
 
-/// Tracks the peers whose disk reports include region metadata. Standalone Raft groups, which have
-/// no regions, report no metadata.
-#[derive(Debug, Clone, Default)]
-pub(super) struct Installs {
-    with_metadata: SortedSet<(StoreId, RegionId)>,
-}
-
-impl Installs {
-    /// Checks that a transaction that installs a snapshot writes all of the snapshot's state at
-    /// once.
-    pub(super) fn check_disk_write(&mut self, store: StoreId, change: &DiskChange) -> CheckResult {
-        let key = (store, change.region);
-        let had_metadata = self.with_metadata.contains(&key);
-        let is_snapshot = match &change.peer {
-            Some(PeerOnDisk::Tombstone { .. }) => {
-                self.with_metadata.remove(&key);
-                false
-            }
-            Some(PeerOnDisk::Present { region, .. }) => {
-                self.with_metadata.insert(key);
-                change.replaces_log && !region.peers.is_empty()
-            }
-            None => change.replaces_log,
-        };
-        if is_snapshot && let Some(part) = missing_snapshot_part(change, had_metadata) {
-            let message = format!("a snapshot of {} was written without {part}", change.region);
-            return Err(region_failure(Invariant::AtomicSnapshot, message));
-        }
-        Ok(())
+/// Checks that a transaction that installs a snapshot writes all of the snapshot's state at once.
+pub(super) fn check_disk_write(change: &DiskChange) -> CheckResult {
+    let is_snapshot = match &change.peer {
+        Some(PeerOnDisk::Tombstone { .. }) => false,
+        Some(PeerOnDisk::Present { region, .. }) => change.replaces_log && !region.peers.is_empty(),
+        None => change.replaces_log,
+    };
+    if is_snapshot && let Some(part) = missing_snapshot_part(change) {
+        let message = format!("a snapshot of {} was written without {part}", change.region);
+        return Err(region_failure(Invariant::AtomicSnapshot, message));
     }
-
-    pub(super) fn discard_state(&mut self, store: StoreId) {
-        self.with_metadata.retain(|(owner, _)| *owner != store);
-    }
+    Ok(())
 }
 
 /// Describes the state that a transaction installing a snapshot failed to write, or returns `None`
 /// if nothing is missing.
-fn missing_snapshot_part(change: &DiskChange, has_metadata: bool) -> Option<&'static str> {
+fn missing_snapshot_part(change: &DiskChange) -> Option<&'static str> {
     let Some(truncated) = change.truncated else {
         return Some("its last index and term");
     };
@@ -58,15 +31,15 @@ fn missing_snapshot_part(change: &DiskChange, has_metadata: bool) -> Option<&'st
     if commit.is_none_or(|commit| commit < truncated.index) {
         return Some("a commit index that covers it");
     }
-    (has_metadata && change.peer.is_none()).then_some("its region's metadata")
+    change.peer.is_none().then_some("its region's metadata")
 }
 
 #[cfg(test)]
 mod tests {
-    use types::id::PeerId;
+    use types::id::{PeerId, RegionId};
     use types::raft::{HardState, LogIndex, LogPosition, Term};
 
-    use super::super::test_regions::{S1, region, violated_invariant};
+    use super::super::test_regions::{region, violated_invariant};
     use super::*;
 
     /// Returns a disk write that contains every part of a snapshot installation.
@@ -86,8 +59,7 @@ mod tests {
 
     #[test]
     fn detects_partial_snapshot_install() {
-        let mut installs = Installs::default();
-        assert_eq!(installs.check_disk_write(S1, &complete_snapshot_write()), Ok(()));
+        assert_eq!(check_disk_write(&complete_snapshot_write()), Ok(()));
         let mutations: [fn(&mut DiskChange); 5] = [
             |change| change.truncated = None,
             |change| change.applied = Some(LogIndex::new(19)),
@@ -98,7 +70,7 @@ mod tests {
         for (nth, mutate) in mutations.into_iter().enumerate() {
             let mut change = complete_snapshot_write();
             mutate(&mut change);
-            let invalid = installs.clone().check_disk_write(S1, &change);
+            let invalid = check_disk_write(&change);
             assert_eq!(violated_invariant(invalid), Some(Invariant::AtomicSnapshot), "{nth}");
         }
     }
@@ -114,6 +86,6 @@ mod tests {
             }),
             ..DiskChange::default()
         };
-        assert_eq!(Installs::default().check_disk_write(S1, &gone), Ok(()));
+        assert_eq!(check_disk_write(&gone), Ok(()));
     }
 }

@@ -30,7 +30,6 @@ pub(crate) struct Regions {
     tiling: tiling::Tiling,
     late_splits: late_split::LateSplits,
     served: served::RequestTracker,
-    installs: install::Installs,
     data: data_range::DataRanges,
     routes: routes::Routes,
     conserved: conserved::SplitHashes,
@@ -120,7 +119,7 @@ impl Regions {
         self.history.on_disk_write(store, change);
         self.late_splits.on_disk_write(store, change);
         self.data.on_disk_write(store, change);
-        self.installs.check_disk_write(store, change)
+        install::check_disk_write(change)
     }
 
     /// Drops the volatile state of a stopped store, which reports its regions again on restart.
@@ -139,7 +138,6 @@ impl Regions {
         self.on_down(store);
         self.late_splits.discard_state(store);
         self.data.discard_state(store);
-        self.installs.discard_state(store);
     }
 }
 

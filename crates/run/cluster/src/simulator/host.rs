@@ -107,8 +107,6 @@ pub struct HostCounts {
     pub rows_corrupted: u64,
     /// Wiped disks that were not empty.
     pub disks_wiped: u64,
-    /// Successful client requests.
-    pub requests_done: u64,
 }
 
 /// An output, write, load or restart that the host has delayed.
@@ -560,8 +558,6 @@ impl SimulatedHost {
                 self.leading.remove(&store);
             }
         }
-        self.counts.requests_done +=
-            output.replies.iter().filter(|reply| reply.result.is_ok()).count() as u64;
         self.event_log.on_output(moment, store, &output);
         output
     }
