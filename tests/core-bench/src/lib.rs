@@ -12,10 +12,7 @@
 //!
 //! Both receive the same commands, so they must end with the same hash.
 //!
-//! There are two baselines. `raft_rs` is raft-rs used as documented ([`raft_rs::documented`]):
-//! `MemStorage`, the documented `Ready` loop, and one `propose` call per command. `raft_rs_lean` is
-//! the fastest setup that we found ([`raft_rs::lean`]). Both use the `prost` codec, whose messages
-//! are plain structs.
+//! raft-rs runs in the fastest setup that we found ([`raft_rs`]).
 //!
 //! The caller provides the clock, because `std::time::Instant` is unavailable in WebAssembly.
 

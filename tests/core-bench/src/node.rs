@@ -13,11 +13,11 @@ extern "C" {
 ///
 /// # Errors
 ///
-/// Returns an error if the case or the reference is unknown.
+/// Returns an error if the case is unknown.
 #[wasm_bindgen]
-pub fn run(name: &str, reference: &str, rounds: usize) -> Result<String, JsError> {
+pub fn run(name: &str, rounds: usize) -> Result<String, JsError> {
     let now = || now_ms() / 1_000.0;
-    let samples = crate::sample::run(name, reference, rounds, now)
-        .map_err(|error| JsError::new(&error.to_string()))?;
+    let samples =
+        crate::sample::run(name, rounds, now).map_err(|error| JsError::new(&error.to_string()))?;
     Ok(serde_json::to_string(&samples)?)
 }

@@ -3,7 +3,7 @@
 use std::collections::VecDeque;
 
 use bytes::Bytes;
-use raft::{Config, Instrumentation, Limits, RawNode, Ready, Restored, Uninstrumented};
+use raft::{Config, Limits, RawNode, Ready, Restored};
 use types::id::PeerId;
 use types::raft::{Entries, EntryKind, HardState, LogIndex, Message, Role};
 
@@ -60,15 +60,14 @@ impl Disk {
     }
 }
 
-/// A peer of our Raft core. It is uninstrumented, except when measuring the instrumentation
-/// overhead.
+/// A peer of our Raft core. `TRACE` is [`Config::trace`], which every store sets.
 #[derive(Debug)]
-pub struct Ours<O: Instrumentation = Uninstrumented> {
-    node: RawNode<O>,
+pub struct Ours<const TRACE: bool> {
+    node: RawNode,
     disk: Disk,
 }
 
-impl<O: Instrumentation + Default> Core for Ours<O> {
+impl<const TRACE: bool> Core for Ours<TRACE> {
     type Message = Message;
     type Host = Ready;
 
@@ -83,10 +82,10 @@ impl<O: Instrumentation + Default> Core for Ours<O> {
                 ..Limits::default()
             },
             seed,
+            trace: TRACE,
             ..Config::new(PeerId::new(id), voters)
         };
-        let node = RawNode::with_instrumentation(config, Restored::default(), O::default())
-            .expect("config should be valid");
+        let node = RawNode::new(config, Restored::default()).expect("config should be valid");
         Self { node, disk: Disk::default() }
     }
 

@@ -1,15 +1,13 @@
 //! Runs benchmark cases and collects samples.
 
 use anyhow::{Context, Result};
-use raft::Instrumented;
 use serde::Serialize;
 
 use crate::cases::{CASES, Case};
 use crate::cluster::Cluster;
 use crate::core::Core;
 use crate::ours::Ours;
-use crate::raft_rs::documented::RaftRs;
-use crate::raft_rs::lean::RaftRsLean;
+use crate::raft_rs::RaftRs;
 
 /// The warm-up runs `1 / WARM_UP_DIVISOR` as many passes as the measurement.
 const WARM_UP_DIVISOR: usize = 8;
@@ -18,42 +16,17 @@ const WARM_UP_DIVISOR: usize = 8;
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 #[serde(rename_all = "snake_case")]
 pub enum Setup {
-    /// `crates/core/raft` without instrumentation.
-    Ours,
-    /// `crates/core/raft` with instrumentation, which checks at run time whether a Raft rule is
-    /// overridden and whether tracing is enabled.
-    Instrumented,
-    /// raft-rs, used as documented.
+    /// `crates/core/raft` as the page runs it.
+    Traced,
+    /// `crates/core/raft` without facts and prefix hashes.
+    Untraced,
     RaftRs,
-    /// raft-rs with the fastest storage and `Ready` loop that we found.
-    RaftRsLean,
-}
-
-impl Setup {
-    /// The setups that our implementation can be compared with, keyed by their serialized names.
-    const REFERENCES: [(&str, Self); 3] = [
-        ("instrumented", Self::Instrumented),
-        ("raft_rs", Self::RaftRs),
-        ("raft_rs_lean", Self::RaftRsLean),
-    ];
-
-    fn parse_reference(name: &str) -> Result<Self> {
-        Self::REFERENCES
-            .iter()
-            .find(|(known, _)| *known == name)
-            .map(|(_, setup)| *setup)
-            .with_context(|| {
-                let names = Self::REFERENCES.map(|(known, _)| known).join(", ");
-                format!("unknown reference `{name}`, expected one of: {names}")
-            })
-    }
 }
 
 /// The result of measuring one benchmark case once with one implementation.
 #[derive(Debug, Clone, Serialize)]
 pub struct Sample {
     /// The implementation that was measured.
-    #[serde(rename = "who")]
     pub setup: Setup,
     /// The number of measured operations.
     pub operations: u64,
@@ -68,27 +41,32 @@ pub struct Sample {
     pub hash: String,
 }
 
-/// Runs a warm-up round and then `rounds` measured rounds of a case. Each round runs our
-/// implementation (A) and the reference (B) in the order ABBA, so that gradual changes in machine
-/// speed affect both equally. `now` returns the time in seconds.
+/// Runs a warm-up round and then `rounds` measured rounds of a case. Each round runs the three
+/// setups in the order ABCCBA, so that gradual changes in machine speed affect all equally.
+/// `now` returns the time in seconds.
 ///
 /// # Errors
 ///
-/// Returns an error that lists the valid names if the case or the reference is unknown.
-pub fn run(name: &str, reference: &str, rounds: usize, now: fn() -> f64) -> Result<Vec<Sample>> {
+/// Returns an error that lists the valid names if the case is unknown.
+pub fn run(name: &str, rounds: usize, now: fn() -> f64) -> Result<Vec<Sample>> {
     let case = Case::by_name(name).with_context(|| {
         let names: Vec<&str> = CASES.iter().map(|case| case.name).collect();
         format!("unknown case `{name}`, expected one of: {}", names.join(", "))
     })?;
-    let reference = Setup::parse_reference(reference)?;
-    let round = [Setup::Ours, reference, reference, Setup::Ours];
+    let round = [
+        Setup::Traced,
+        Setup::Untraced,
+        Setup::RaftRs,
+        Setup::RaftRs,
+        Setup::Untraced,
+        Setup::Traced,
+    ];
     // The first round warms up the caches and gives the JIT time to optimize hot code.
     let order = std::iter::repeat_n(round, rounds + 1).flatten();
     let all = order.map(|setup| match setup {
-        Setup::Ours => measure_case::<Ours>(setup, case, now),
-        Setup::Instrumented => measure_case::<Ours<Instrumented>>(setup, case, now),
+        Setup::Traced => measure_case::<Ours<true>>(setup, case, now),
+        Setup::Untraced => measure_case::<Ours<false>>(setup, case, now),
         Setup::RaftRs => measure_case::<RaftRs>(setup, case, now),
-        Setup::RaftRsLean => measure_case::<RaftRsLean>(setup, case, now),
     });
     Ok(all.skip(round.len()).collect())
 }
@@ -141,10 +119,9 @@ mod tests {
     #[test]
     fn all_setups_apply_identical_commands() {
         for case in &CASES {
-            let ours = run_case::<Ours>(case);
-            assert_eq!(ours, run_case::<Ours<Instrumented>>(case), "{}", case.name);
+            let ours = run_case::<Ours<true>>(case);
+            assert_eq!(ours, run_case::<Ours<false>>(case), "{}", case.name);
             assert_eq!(ours, run_case::<RaftRs>(case), "{}", case.name);
-            assert_eq!(ours, run_case::<RaftRsLean>(case), "{}", case.name);
             let proposed = match case.work {
                 crate::cases::Work::Propose(batch) => 30 * case.groups * batch,
                 crate::cases::Work::Tick => 0,
@@ -155,21 +132,7 @@ mod tests {
 
     #[test]
     fn unknown_case_error_lists_valid_names() {
-        let error = run("singles4", "raft_rs", 1, || 0.0).expect_err("the name should be rejected");
-        assert!(error.contains("singles3, batch3"), "{error}");
-    }
-
-    #[test]
-    fn unknown_reference_error_lists_valid_names() {
-        let error = run("singles3", "etcd", 1, || 0.0).expect_err("the name should be rejected");
-        assert!(error.ends_with("one of: instrumented, raft_rs, raft_rs_lean"), "{error}");
-    }
-
-    #[test]
-    fn reference_names_match_serialized_names() {
-        for (name, setup) in Setup::REFERENCES {
-            let serialized = serde_json::to_value(setup).expect("failed to serialize");
-            assert_eq!(serialized, name);
-        }
+        let error = run("singles4", 1, || 0.0).expect_err("the name should be rejected");
+        assert!(error.to_string().contains("singles3, batch3"), "{error}");
     }
 }

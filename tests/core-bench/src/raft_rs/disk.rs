@@ -1,4 +1,4 @@
-//! Storage for the lean setup: an in-memory log with synchronous writes and no locking.
+//! Storage for raft-rs: an in-memory log with synchronous writes and no locking.
 
 use std::collections::VecDeque;
 

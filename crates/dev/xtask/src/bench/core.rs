@@ -1,12 +1,8 @@
 //! Benchmarks our Raft core against raft-rs using `tests/core-bench`.
 //!
 //! Timings and allocation counts come from separate builds, because counting allocations slows down
-//! the implementation that allocates more. Each round runs a case four times (ours, reference,
-//! reference, ours) and yields one ratio. The result is the median over all rounds.
-//!
-//! Each case has two references: raft-rs as its documentation recommends, and raft-rs in the
-//! fastest setup that we found. The reference `instrumented` instead measures the overhead of
-//! instrumentation in our core, with peers that have no injected bugs and record no events.
+//! the implementation that allocates more. Each round runs a case twice with each setup, and yields one
+//! ratio for each setup of our core. The result is the median over all rounds.
 
 use anyhow::{Context, Result, ensure};
 use serde::Deserialize;
@@ -15,14 +11,12 @@ use super::CoreBench;
 use super::page::Measurement;
 use super::program::{Program, median};
 use crate::steps::{StepDisplay, Steps};
-use crate::system_packages::{self, SystemPackage};
 
-/// The Protocol Buffers compiler, required to build raft-rs.
-const PROTOC: SystemPackage =
-    SystemPackage { programs: &["protoc"], packages: &["protobuf-compiler"] };
-
-/// A round runs ours, the reference twice, and ours again.
-const SAMPLES_PER_ROUND: usize = 4;
+/// The setups of our core: with tracing, as the page runs it, and without.
+const OURS: [&str; 2] = ["traced", "untraced"];
+const RAFT_RS: &str = "raft_rs";
+/// A round runs each of the three setups twice.
+const SAMPLES_PER_ROUND: usize = 6;
 
 /// Builds the benchmark program with the given Cargo arguments.
 type Build = fn(&[&str], &mut Steps) -> Result<Program>;
@@ -48,39 +42,12 @@ const CASES: [Case; 5] = [
     Case { name: "idle1000", operation: "group tick" },
 ];
 
-/// The setups of raft-rs: as documented, and the fastest that we found.
-const BASELINES: [&str; 2] = ["raft_rs", "raft_rs_lean"];
-
-/// A row of the table.
-struct Benchmark {
-    case: Case,
-    /// The implementation that ours is compared with.
-    reference: &'static str,
-}
-
-impl Benchmark {
-    /// Every case against both baselines, and the first case against our instrumented core.
-    fn all() -> Vec<Self> {
-        let mut all = Vec::new();
-        for case in CASES {
-            all.extend(BASELINES.map(|reference| Self { case, reference }));
-        }
-        all.push(Self { case: CASES[0], reference: "instrumented" });
-        all
-    }
-
-    fn name(&self) -> String {
-        format!("{}.{}", self.case.name, self.reference)
-    }
-}
-
 /// One measurement of a benchmark case on one Raft implementation, as printed by the benchmark
 /// program.
 #[derive(Clone, Debug, Deserialize)]
 struct Sample {
-    /// The Raft implementation that was measured: `ours`, or the name of the reference.
-    #[serde(rename = "who")]
-    core: String,
+    /// One of [`OURS`], or [`RAFT_RS`].
+    setup: String,
     operations: u64,
     seconds: f64,
     allocations: Option<u64>,
@@ -90,7 +57,6 @@ struct Sample {
 
 /// Builds and runs the benchmarks and compares the results.
 pub(super) fn run(options: &CoreBench, steps: &mut Steps) -> Result<Vec<Measurement>> {
-    system_packages::prepare([PROTOC], steps)?;
     let mut measurements = Vec::new();
     for (platform, build) in PLATFORMS {
         let timing_program = build(&[], steps)?;
@@ -102,70 +68,71 @@ pub(super) fn run(options: &CoreBench, steps: &mut Steps) -> Result<Vec<Measurem
         let counted = steps.run(&format!("Count allocations ({platform})"), |progress| {
             measure_all(&counting_program, 1, progress)
         })?;
-        for (index, benchmark) in Benchmark::all().iter().enumerate() {
-            let name = format!("{}.{platform}", benchmark.name());
-            let operation = benchmark.case.operation;
-            let context = || format!("{name} cannot be compared");
-            measurements
-                .push(compare_speed(&name, operation, &timed[index]).with_context(context)?);
-            measurements.push(
-                compare_allocations(&name, operation, &counted[index]).with_context(context)?,
-            );
+        for (index, case) in CASES.iter().enumerate() {
+            for setup in OURS {
+                let row = Row { name: format!("{}.{setup}.{platform}", case.name), setup, case };
+                let context = || format!("{} cannot be compared", row.name);
+                measurements.push(row.compare_speed(&timed[index]).with_context(context)?);
+                measurements.push(row.compare_allocations(&counted[index]).with_context(context)?);
+            }
         }
     }
     Ok(measurements)
 }
 
-/// Returns the samples of each of [`Benchmark::all`].
+/// Returns the samples of each of [`CASES`].
 fn measure_all(program: &Program, rounds: u32, progress: &StepDisplay) -> Result<Vec<Vec<Sample>>> {
-    Benchmark::all()
+    CASES
         .iter()
-        .map(|benchmark| {
-            progress.set_detail(&benchmark.name());
-            program.collect_samples(&[
-                benchmark.case.name,
-                benchmark.reference,
-                &rounds.to_string(),
-            ])
+        .map(|case| {
+            progress.set_detail(case.name);
+            program.collect_samples(&[case.name, &rounds.to_string()])
         })
         .collect()
 }
 
-fn compare_speed(name: &str, operation: &str, samples: &[Sample]) -> Result<Measurement> {
-    ensure_same_work(samples)?;
-    let ratios = samples
-        .chunks(SAMPLES_PER_ROUND)
-        .map(|round| total_seconds(theirs(round)) / total_seconds(ours(round)))
-        .collect();
-    Ok(Measurement {
-        name: name.to_owned(),
-        value: median_speed(ours(samples))?,
-        unit: format!("{operation}s per second"),
-        reference: Some(median_speed(theirs(samples))?),
-        ratio: Some(median(ratios)?),
-    })
+/// One setup of our core in one case, to be compared with raft-rs.
+struct Row<'a> {
+    name: String,
+    setup: &'a str,
+    case: &'a Case,
 }
 
-fn compare_allocations(name: &str, operation: &str, samples: &[Sample]) -> Result<Measurement> {
-    ensure_same_work(samples)?;
-    let value = allocations_per_operation(ours(samples))?;
-    let reference = allocations_per_operation(theirs(samples))?;
-    Ok(Measurement {
-        name: format!("{name}.allocations"),
-        value,
-        unit: format!("allocations per {operation}"),
-        reference: Some(reference),
-        // With zero allocations the ratio would be infinite, which JSON cannot represent.
-        ratio: (value > 0.0).then_some(reference / value),
-    })
+impl Row<'_> {
+    fn compare_speed(&self, samples: &[Sample]) -> Result<Measurement> {
+        ensure_same_work(samples)?;
+        let ratios = samples
+            .chunks(SAMPLES_PER_ROUND)
+            .map(|round| {
+                total_seconds(select(round, RAFT_RS)) / total_seconds(select(round, self.setup))
+            })
+            .collect();
+        Ok(Measurement {
+            name: self.name.clone(),
+            value: median_speed(select(samples, self.setup))?,
+            unit: format!("{}s per second", self.case.operation),
+            reference: Some(median_speed(select(samples, RAFT_RS))?),
+            ratio: Some(median(ratios)?),
+        })
+    }
+
+    fn compare_allocations(&self, samples: &[Sample]) -> Result<Measurement> {
+        ensure_same_work(samples)?;
+        let value = allocations_per_operation(select(samples, self.setup))?;
+        let reference = allocations_per_operation(select(samples, RAFT_RS))?;
+        Ok(Measurement {
+            name: format!("{}.allocations", self.name),
+            value,
+            unit: format!("allocations per {}", self.case.operation),
+            reference: Some(reference),
+            // With zero allocations the ratio would be infinite, which JSON cannot represent.
+            ratio: (value > 0.0).then_some(reference / value),
+        })
+    }
 }
 
-fn ours(samples: &[Sample]) -> impl Iterator<Item = &Sample> {
-    samples.iter().filter(|sample| sample.core == "ours")
-}
-
-fn theirs(samples: &[Sample]) -> impl Iterator<Item = &Sample> {
-    samples.iter().filter(|sample| sample.core != "ours")
+fn select<'a>(samples: &'a [Sample], setup: &'a str) -> impl Iterator<Item = &'a Sample> {
+    samples.iter().filter(move |sample| sample.setup == setup)
 }
 
 fn total_seconds<'a>(samples: impl Iterator<Item = &'a Sample>) -> f64 {
@@ -202,52 +169,45 @@ fn ensure_same_work(samples: &[Sample]) -> Result<()> {
 mod tests {
     use super::*;
 
-    /// Builds the samples of one benchmark round for each `(ours, reference)` pair of durations.
+    /// Builds one round for each `(traced, raft-rs)` pair of durations. Without tracing, our core
+    /// takes half as long.
     fn make_samples(times: &[(f64, f64)]) -> Vec<Sample> {
-        let sample = |core: &str, seconds| Sample {
-            core: core.to_owned(),
+        let sample = |setup: &str, seconds| Sample {
+            setup: setup.to_owned(),
             operations: 1_000,
             seconds,
-            allocations: Some(if core == "ours" { 2_000 } else { 9_000 }),
+            allocations: Some(if setup == RAFT_RS { 9_000 } else { 2_000 }),
             applied: 1_125,
             hash: "00ff".to_owned(),
         };
-        let round = |&(ours, theirs): &(f64, f64)| {
-            [
-                sample("ours", ours),
-                sample("raft_rs", theirs),
-                sample("raft_rs", theirs),
-                sample("ours", ours),
-            ]
+        let half_round = |&(ours, theirs): &(f64, f64)| {
+            [sample("traced", ours), sample("untraced", ours / 2.0), sample(RAFT_RS, theirs)]
         };
-        times.iter().flat_map(round).collect()
+        times.iter().flat_map(|time| [half_round(time), half_round(time)]).flatten().collect()
+    }
+
+    fn row(setup: &str) -> Row<'_> {
+        Row { name: "a".to_owned(), setup, case: &CASES[0] }
     }
 
     #[test]
-    fn every_case_has_both_baselines() {
-        let names: Vec<String> = Benchmark::all().iter().map(Benchmark::name).collect();
-        for Case { name, .. } in CASES {
-            assert!(names.contains(&format!("{name}.raft_rs")), "{names:?}");
-            assert!(names.contains(&format!("{name}.raft_rs_lean")), "{names:?}");
-        }
-    }
-
-    #[test]
-    fn ratio_is_median_of_round_ratios() {
+    fn ratio_is_median_of_round_ratios() -> Result<()> {
         let samples = make_samples(&[(1.0, 3.0), (1.0, 30.0), (2.0, 8.0), (1.0, 1.0), (1.0, 5.0)]);
-        let measurement =
-            compare_speed("a", "proposal", &samples).expect("samples should be valid");
-        assert_eq!((measurement.value, measurement.reference), (1_000.0, Some(200.0)));
-        assert_eq!(measurement.ratio, Some(4.0));
-        let measurement =
-            compare_allocations("a", "proposal", &samples).expect("samples should be valid");
-        assert_eq!((measurement.value, measurement.ratio), (2.0, Some(4.5)));
+        let traced = row("traced").compare_speed(&samples)?;
+        assert_eq!(
+            (traced.value, traced.reference, traced.ratio),
+            (1_000.0, Some(200.0), Some(4.0))
+        );
+        assert_eq!(row("untraced").compare_speed(&samples)?.ratio, Some(8.0));
+        let allocations = row("traced").compare_allocations(&samples)?;
+        assert_eq!((allocations.value, allocations.ratio), (2.0, Some(4.5)));
+        Ok(())
     }
 
     #[test]
     fn rejects_samples_with_different_hashes() {
         let mut samples = make_samples(&[(1.0, 3.0)]);
         samples[2].hash = "00fe".to_owned();
-        assert!(compare_speed("a", "proposal", &samples).is_err());
+        assert!(row("traced").compare_speed(&samples).is_err());
     }
 }

@@ -13,8 +13,8 @@ use crate::tools::{self, WASM_TARGET};
 const MANIFEST: &str = "tests/core-bench/Cargo.toml";
 /// A Node script that loads the benchmark's WebAssembly module and prints the result of its `run`
 /// function.
-const NODE_SCRIPT: &str = "const [path, name, reference, rounds] = process.argv.slice(1); \
-    console.log(require(path).run(name, reference, Number(rounds)));";
+const NODE_SCRIPT: &str = "const [path, name, rounds] = process.argv.slice(1); \
+    console.log(require(path).run(name, Number(rounds)));";
 
 /// A compiled benchmark program.
 #[derive(Debug)]
