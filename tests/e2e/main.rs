@@ -1,7 +1,7 @@
 //! End-to-end tests that drive the built page in a real browser.
 //!
 //! `cargo xtask test --only e2e-chromium` builds the page and runs the journeys, and `--all` adds
-//! the other tests. CONTRIBUTING.md describes the modules `chromium`, `nightly` and `release`.
+//! the other tests. tests/README.md describes the modules `chromium`, `nightly` and `release`.
 
 mod browser_faults;
 mod chromium;

@@ -2,7 +2,7 @@
 //!
 //! By default, the native tests are those of the store and a few course tests, compiled without
 //! optimization. `--all` tests every crate, with the engine optimized. Within a crate, a test's
-//! attribute and module decide when it runs; CONTRIBUTING.md has the table.
+//! attribute and module decide when it runs; tests/README.md has the table.
 //!
 //! Later groups run even if an earlier one fails, so that one run reports all failures.
 

@@ -1,5 +1,5 @@
 //! Transcript tests: each file in `scripts/` drives a group with [`runner::Command`]s, and records
-//! every message and decision. CONTRIBUTING.md explains how to add and update them.
+//! every message and decision. tests/README.md explains how to add and update them.
 
 mod format;
 mod runner;
