@@ -108,7 +108,6 @@ impl Peer {
                 let middle = self
                     .data
                     .find_split_key(self.data.bytes() / 2)
-                    .filter(|key| *key > self.region.start)
                     .ok_or(AdminError::TooFewKeys)?;
                 self.request_split(middle, ctx)
             }

@@ -2,8 +2,7 @@
 
 use types::{
     id::{PeerId, StoreId},
-    io::Input,
-    scheduler::{FromScheduler, OperatorStep, ToScheduler},
+    scheduler::{OperatorStep, ToScheduler},
     store::{AdminCommand, ReplyError},
 };
 
@@ -77,20 +76,6 @@ fn only_leader_store_reports_leadership() {
 }
 
 #[test]
-fn automatic_step_adds_a_learner_instead_of_a_voter() {
-    let mut env = TestEnv::with_options(4, 3, config(1, 1, 1).options);
-    env.write(R1, "a", "1");
-    let leader = env.wait_for_leader_of(R1);
-    let epoch = env.region_on(leader, R1).epoch;
-    let step = OperatorStep::AddPeer { peer: peer(4) };
-    let message = FromScheduler::Step { region: R1, epoch, step, is_automatic: true };
-    env.deliver(leader, Input::FromScheduler(message));
-    env.run_ms(1_000);
-    let row = env.node(leader).region_state(R1).expect("row should exist");
-    assert_eq!(row.conf_state.learners, [PeerId::new(4)]);
-}
-
-#[test]
 fn destroyed_leader_replies_to_its_pending_requests() {
     let mut env = TestEnv::new(3);
     let old = env.wait_for_leader_of(R1);
@@ -102,4 +87,17 @@ fn destroyed_leader_replies_to_its_pending_requests() {
     env.run_ms(1_000);
     let results: Vec<_> = env.replies_to(request).iter().map(|reply| &reply.result).collect();
     assert_eq!(results, [&Err(ReplyError::Undetermined { region: R1 })]);
+}
+
+#[test]
+fn changing_voters_promotes_only_a_named_learner() {
+    for (stores, learners) in [(vec![1, 2, 4], vec![]), (vec![1, 2], vec![PeerId::new(4)])] {
+        let mut env = cluster_with_learner();
+        let voters = stores.into_iter().map(StoreId::new).collect();
+        env.run_admin(R1, AdminCommand::ChangeVoters { voters });
+        env.run_ms(2_000);
+        let members = env.node(1).region_state(R1).expect("row should exist").conf_state;
+        assert!(!members.contains(PeerId::new(3)));
+        assert_eq!(members.learners, learners);
+    }
 }

@@ -1,16 +1,23 @@
 //! Tests that a store refuses to boot from an invalid disk.
 
-use raftstore::{Store, rows::Content};
+use raftstore::{
+    Store,
+    rows::{Content, PeerState},
+};
 use types::{
     disk::{DISK_VERSION, DiskImage, RowKey, Table},
     event::EventId,
-    id::StoreId,
+    id::{PeerId, StoreId},
     io::{Output, Stop},
     raft::LogIndex,
+    store::AdminCommand,
     time::StoreTime,
 };
 
+use harness::store::merge::MergeSteps;
 use harness::store::{R1, TestEnv, config, edit_row, put};
+
+use crate::support::one_region;
 
 pub(crate) fn healthy_disks() -> Vec<(StoreId, DiskImage)> {
     let mut env = TestEnv::new(3);
@@ -99,4 +106,20 @@ fn boot_rejects_applied_above_commit() {
         state.hard_state.commit = LogIndex::new(6);
     });
     assert!(matches!(try_boot(&image), Err(Stop::InconsistentDisk { region: R1, .. })));
+}
+
+#[test]
+fn boot_rejects_interrupted_snapshot_of_another_epoch() {
+    let mut env = one_region();
+    env.make_leader(R1, 2);
+    env.start_admin(R1, AdminCommand::SendSnapshot { to: PeerId::new(1) });
+    env.run_until(|env| env.state_on_disk(1, R1) == Some(PeerState::Applying));
+    let mut image = env.node(1).disk.image();
+    assert!(try_boot(&image).is_ok());
+    edit_row(&mut image, &RowKey::RegionState { region: R1 }, |content| {
+        if let Content::RegionState(state) = content {
+            state.region.epoch.version += 1;
+        }
+    });
+    assert!(matches!(try_boot(&image), Err(Stop::InconsistentDisk { .. })));
 }

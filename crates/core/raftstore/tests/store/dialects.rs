@@ -99,3 +99,14 @@ fn empty_append_creates_peer_after_missed_split() {
     assert_eq!(env.keys_on(lagging, R2), ["z"]);
     env.assert_consistent();
 }
+
+#[test]
+fn follower_compacts_its_own_log() {
+    let mut env = TestEnv::with_options(3, 3, mit6824_options());
+    env.write(R1, "a", "1");
+    let follower = env.wait_for_leader_of(R1) % 3 + 1;
+    let command = AdminCommand::CompactLog { keep: 0 };
+    env.deliver(follower, Input::Admin(AdminRequest { region: R1, command }));
+    let view = env.node(follower).view();
+    assert_eq!(view.truncated.index, view.applied);
+}

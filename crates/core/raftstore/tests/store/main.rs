@@ -15,13 +15,16 @@ mod damage;
 mod dialects;
 mod durability;
 mod hibernate;
+mod membership;
 mod merge;
 mod regions;
 mod removed;
 mod replica_reads;
+mod scheduler_steps;
 mod settings;
 mod snapshots;
 mod splits;
+mod support;
 // The scripts are files, which a browser cannot read.
 #[cfg(not(target_arch = "wasm32"))]
 mod transcripts;
