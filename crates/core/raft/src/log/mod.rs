@@ -182,9 +182,8 @@ impl Log {
         let from = from.max(self.first_index());
         self.batches
             .range(self.batch_position(from)..)
-            .flat_map(|batch| &*batch.entries)
-            .chain(&self.tail)
-            .skip_while(move |entry| entry.index < from)
+            .flat_map(move |batch| starting_at(&batch.entries, from))
+            .chain(starting_at(&self.tail, from))
             .take_while(move |entry| entry.index <= to)
     }
 
@@ -526,6 +525,12 @@ impl SizeLimit {
 /// The offset of `index` in a slice of entries that starts at index `first`.
 fn offset(first: LogIndex, index: LogIndex) -> usize {
     usize::try_from(index.since(first)).unwrap_or(usize::MAX)
+}
+
+/// The part of the consecutive `entries` that is at or after `from`.
+fn starting_at(entries: &[Entry], from: LogIndex) -> &[Entry] {
+    let skipped = entries.first().map_or(0, |first| offset(first.index, from.max(first.index)));
+    entries.get(skipped..).unwrap_or_default()
 }
 
 #[cfg(test)]
