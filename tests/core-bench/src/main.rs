@@ -1,4 +1,5 @@
-//! `core-bench CASE ROUNDS` prints its samples as a JSON array. This binary is run by `cargo xtask bench core`.
+//! `core-bench CASE ROUNDS` prints its samples as a JSON array. This binary is run by `cargo xtask
+//! bench core`.
 
 use std::sync::LazyLock;
 use std::time::Instant;

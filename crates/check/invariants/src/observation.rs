@@ -48,7 +48,7 @@ pub struct DiskChange {
     /// The persisted applied index after a snapshot or a flush. Report it no later than
     /// `truncated`, which must not exceed it.
     pub applied: Option<LogIndex>,
-    /// The peer's persisted state. Always `None` for groups without regions.
+    /// The peer's persisted state, if the transaction wrote it.
     pub peer: Option<PeerOnDisk>,
     /// Whether the transaction deleted the whole log before making its other changes, either to
     /// install a snapshot or to remove the peer.

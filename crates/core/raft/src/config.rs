@@ -112,8 +112,9 @@ pub struct Config {
     pub seed: u64,
     /// The peer's clock at startup, in microseconds. Used only for leases.
     pub clock_us: u64,
-    /// Whether the peer emits [`Ready::facts`] and computes prefix hashes. Stores always do. Tracing
-    /// changes no decision, but a Ready that contains only facts still gets a sequence number.
+    /// Whether the peer emits [`Ready::facts`] and computes prefix hashes. Stores always do.
+    /// Tracing changes no decision, but a Ready that contains only facts still gets a sequence
+    /// number.
     #[serde(skip)]
     pub trace: bool,
 }

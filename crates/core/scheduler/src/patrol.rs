@@ -27,8 +27,8 @@ pub const MIN_BALANCE_INTERVAL_US: u64 = 10_000;
 /// The maximum interval between balancer runs, in microseconds (TinyKV: `MaxScheduleInterval`).
 pub const MAX_BALANCE_INTERVAL_US: u64 = 5_000_000;
 /// How long to wait for region heartbeats after startup, in microseconds. After this timeout,
-/// scheduling begins even if too few regions have sent one. A region without a quorum never does,
-/// and the others would wait for their repair (TinyKV: `collectTimeout`, five minutes).
+/// scheduling begins even if too few regions have sent one. A region without a quorum sends none,
+/// so a long timeout would delay the repair of the others (TinyKV: `collectTimeout`, five minutes).
 pub const INITIAL_HEARTBEAT_TIMEOUT_US: u64 = 5_000_000;
 
 /// Schedules a balancer's runs with exponential backoff.

@@ -83,8 +83,8 @@ pub fn plan_add_peer(options: &SchedulerOptions, peer: PeerMeta) -> Vec<Operator
 
 /// Returns the steps that remove the peer on store `from`. If it is the leader, leadership is first
 /// transferred to a usable follower, or else to the peer that the operator has `added`, or else to
-/// a pending follower: a new leader reports every follower as pending until it has heard from it.
-/// Returns `None` if `from` has no peer or there is no successor.
+/// a pending follower: a new leader reports every follower as pending until that follower
+/// responds. Returns `None` if `from` has no peer or there is no successor.
 #[must_use]
 pub fn plan_remove_peer(
     ctx: &PlanContext<'_>,

@@ -3,8 +3,8 @@
 //! and when they occur.
 //!
 //! The web app's simulated clusters and the submission checker both use this host, so an unmodified
-//! submission always replays to the same hash. In contrast, [`crate::simulator`] injects delays and lost
-//! writes, and [`crate::replay`] reads them from a recording.
+//! submission always replays to the same hash. In contrast, [`crate::simulator`] injects delays and
+//! lost writes, and [`crate::replay`] reads them from a recording.
 
 use std::collections::VecDeque;
 

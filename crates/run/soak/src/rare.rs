@@ -29,6 +29,7 @@ pub enum RareEvent {
     WipedReturn,
     /// Faults ended on only some of the stores, which had to converge without the others.
     LeanCore,
+    /// A bare quorum had to elect the only one of its stores that had the newest entry.
     BareQuorum,
     /// A group entered a joint configuration.
     JointPhase,

@@ -1,8 +1,8 @@
 //! Benchmarks our Raft core against raft-rs using `tests/core-bench`.
 //!
 //! Timings and allocation counts come from separate builds, because counting allocations slows down
-//! the implementation that allocates more. Each round runs a case twice with each setup, and yields one
-//! ratio for each setup of our core. The result is the median over all rounds.
+//! the implementation that allocates more. Each round runs a case twice with each setup, and yields
+//! one ratio for each setup of our core. The result is the median over all rounds.
 
 use anyhow::{Context, Result, ensure};
 use serde::Deserialize;

@@ -39,8 +39,8 @@ pub struct Continued {
 }
 
 impl Continuation {
-    /// Starts at the beginning of the recording's last segment. `registries` must match the recorded
-    /// run.
+    /// Starts at the beginning of the recording's last segment. `registries` must match the
+    /// recorded run.
     ///
     /// # Panics
     ///

@@ -1,5 +1,5 @@
-//! An invariant must detect each injected Raft bug on real stores, in a soak run that passes without
-//! the bug.
+//! Each injected Raft bug must be detected on real stores, in a soak run that passes
+//! without the bug.
 //!
 //! `BUG=name cargo test -p mutants every_bug -- --ignored` tests a single bug.
 
@@ -11,12 +11,12 @@ use mutants::{CATALOG, RULE_REGISTRIES};
 use raftstore::RuleRegistry;
 use soak::{Failure, InjectedBug, Profile};
 
-/// A change to the engine alters the runs, so the search continues after the documented seed.
+/// A change to the engine alters the runs, so the test also searches for the seed to document.
 const MAX_SEEDS_PER_BUG: u64 = 300;
 
 /// The last three cells of a bug's row in `injected-bugs.md`.
 struct Detection {
-    invariant: &'static str,
+    caught_by: &'static str,
     profile: Profile,
     seed: u64,
 }
@@ -25,24 +25,24 @@ fn documented_detection(name: &str) -> Detection {
     let mut rows = include_str!("../../../../../docs/reference/injected-bugs.md").lines();
     let row = rows.find(|row| row.starts_with(&format!("| `{name}` |"))).expect(name);
     let cells: Vec<&str> = row.trim_end_matches(" |").split(" | ").collect();
-    let [.., profile, seed, invariant] = cells[..] else {
+    let [.., profile, seed, caught_by] = cells[..] else {
         panic!("too few cells: {row}");
     };
-    Detection { invariant, profile: profile.parse().expect(row), seed: seed.parse().expect(row) }
+    Detection { caught_by, profile: profile.parse().expect(row), seed: seed.parse().expect(row) }
 }
 
-/// The label of the violated invariant, or `None` if a store has stopped instead.
-fn violated_invariant(failure: &Failure) -> Option<&str> {
-    failure.what.split(' ').next().filter(|word| word.starts_with(['R', 'M']))
+/// The label of the violated invariant, or `stopped` if a store has detected the damage itself.
+fn detector(failure: &Failure) -> &str {
+    failure.what.split([' ', ':']).next().unwrap_or_default()
 }
 
 fn check_bug_is_caught(raft_bug: &mutants::InjectedBug) -> Result<(), String> {
     let name = raft_bug.name;
-    let Detection { invariant, profile, seed: first } = documented_detection(name);
+    let Detection { caught_by, profile, seed: first } = documented_detection(name);
     let bug = InjectedBug { name, preset: Some(raft_bug.preset), rule_registries: RULE_REGISTRIES };
     let failure = (first..first + MAX_SEEDS_PER_BUG)
         .flat_map(|seed| soak::run(seed, profile, Some(bug)).failures)
-        .find(|failure| violated_invariant(failure).is_some())
+        .find(|failure| detector(failure).starts_with(['R', 'M']) || detector(failure) == caught_by)
         .ok_or(format!("{name} is not detected"))?;
 
     // The same run, in which the bug's name stands for the correct rules.
@@ -52,7 +52,7 @@ fn check_bug_is_caught(raft_bug: &mutants::InjectedBug) -> Result<(), String> {
     if let Some(failure) = without_bug.failures.first() {
         return Err(format!("the run of {name} also fails without it: {failure}"));
     }
-    if failure.seed != first || violated_invariant(&failure) != Some(invariant) {
+    if failure.seed != first || detector(&failure) != caught_by {
         return Err(format!("update the row of {name} in injected-bugs.md: {failure}"));
     }
     Ok(())

@@ -1,5 +1,5 @@
-//! Faults that target a region's current leader. A script that is planned in advance hits the leader
-//! only by chance.
+//! Faults that target a region's current leader. A script that is planned in advance hits the
+//! leader only by chance.
 
 use frames::action::Action;
 use types::{store::AdminCommand, time::VirtualTime};

@@ -117,6 +117,8 @@ struct SoakRun {
     effective_faults: Option<BTreeMap<FaultKind, u64>>,
     /// Number of times a store detected an injected corrupt row at startup.
     corrupt_starts: u64,
+    /// Whether the run has ended with a bare quorum, of which one store had the newest entry.
+    has_bare_quorum: bool,
     /// Number of wiped stores that rejoined with a new ID before healing.
     returned_stores: u64,
     /// A counter that makes each value written by the verification clients unique.
@@ -155,6 +157,7 @@ impl SoakRun {
             client_history: cluster::History::default(),
             effective_faults: None,
             corrupt_starts: 0,
+            has_bare_quorum: false,
             returned_stores: 0,
             written_values: 0,
             chosen_steps: Vec::new(),
@@ -343,15 +346,14 @@ impl SoakRun {
             (RareEvent::DiskFull, self.sim.counts().full_disks),
             (RareEvent::CorruptRow, self.corrupt_starts),
             (RareEvent::WipedReturn, self.returned_stores),
-            (RareEvent::LeanCore, u64::from(core < stores)),
+            (RareEvent::LeanCore, u64::from(core < stores && !self.has_bare_quorum)),
         ] {
             report.add_event_count(event, times);
         }
         if self.is_multi_region() {
             self.add_region_counts(report);
         } else {
-            let is_bare = core == stores / 2 + 1;
-            report.add_event_count(RareEvent::BareQuorum, u64::from(is_bare));
+            report.add_event_count(RareEvent::BareQuorum, u64::from(self.has_bare_quorum));
         }
         report.run_hash = self.sim.conductor().run_hash();
     }

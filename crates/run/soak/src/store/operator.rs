@@ -45,7 +45,6 @@ pub(super) enum RegionCommand {
 }
 
 impl RegionCommand {
-    /// Changing this list changes the golden hashes.
     pub(super) const FOR_MANY_REGIONS: [Self; 13] = [
         Self::Split,
         Self::Move,
@@ -62,11 +61,10 @@ impl RegionCommand {
         Self::Merge,
     ];
 
-    pub(super) const FOR_ONE_REGION: [Self; 8] = [
-        Self::Transfer,
-        Self::Compact,
-        Self::Snapshot,
-        Self::Campaign,
+    pub(super) const FOR_ONE_REGION: [Self; 4] =
+        [Self::Transfer, Self::Compact, Self::Snapshot, Self::Campaign];
+
+    pub(super) const AGAINST_LEADERS: [Self; 4] = [
         Self::ForgetLeader,
         Self::Disturb(LeaderFault::Crash),
         Self::Disturb(LeaderFault::CutLink),

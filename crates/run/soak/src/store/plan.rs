@@ -41,6 +41,8 @@ pub(crate) struct Plan {
     pub(super) message_faults: Vec<FaultKind>,
     /// The commands that the operator chooses from.
     pub(super) region_commands: Vec<RegionCommand>,
+    /// The size of the largest value that the script writes, or zero.
+    pub(super) large_value_bytes: u64,
     /// The stores whose disks are corrupted or wiped.
     pub(super) lost_disks: Vec<StoreId>,
     /// The stores that are healed at the end: at least a quorum.
@@ -94,9 +96,9 @@ impl Plan {
         if has_many_regions {
             clients.keys = to_u32(rng.between(20, 60));
         }
-        let region_commands = random_region_commands(profile, &mut rng);
+        let region_commands = random_region_commands(seed, profile, &mut rng);
         let mut script = random_script(seed, &settings, until, &kinds, timing);
-        add_large_writes(&settings, &mut script, &mut rng);
+        let large_value_bytes = add_large_writes(&settings, &mut script, &mut rng);
         let lost_disks = lost_disks(script.iter().map(|(_, script_step)| script_step));
         let (core, mut lasting_fault) = choose_stores_to_heal(&settings, &lost_disks, &mut rng);
         if !has_many_regions && rng.chance(500) {
@@ -113,6 +115,7 @@ impl Plan {
             until,
             message_faults,
             region_commands,
+            large_value_bytes,
             lost_disks,
             core,
             lasting_fault,
@@ -161,16 +164,20 @@ fn random_fault_kinds(profile: Profile, rng: &mut Rng) -> Vec<FaultKind> {
     kinds
 }
 
-fn random_region_commands(profile: Profile, rng: &mut Rng) -> Vec<RegionCommand> {
+fn random_region_commands(seed: u64, profile: Profile, rng: &mut Rng) -> Vec<RegionCommand> {
     let mut commands = if profile == Profile::MultiRaft {
         RegionCommand::FOR_MANY_REGIONS.to_vec()
     } else {
-        RegionCommand::FOR_ONE_REGION.to_vec()
+        [RegionCommand::FOR_ONE_REGION, RegionCommand::AGAINST_LEADERS].concat()
     };
     commands.retain(|_| rng.chance(ENABLE_FAULT_PERMILLE));
     // A merge has more steps for faults to interrupt than any other command.
     if commands.contains(&RegionCommand::Merge) {
         commands.extend([RegionCommand::Merge; 3]);
+    }
+    // A separate RNG keeps the other faults of the seeds in `failed-seeds.txt` unchanged.
+    if profile == Profile::MultiRaft && Rng::new(&("leader faults", seed)).chance(250) {
+        commands.extend(RegionCommand::AGAINST_LEADERS);
     }
     commands
 }
@@ -270,12 +277,12 @@ fn random_host_config(seed: u64, rng: &mut Rng) -> HostConfig {
 }
 
 /// Adds a large write to each bandwidth fault. Replicating that write can occupy a link for longer
-/// than an election timeout. No client uses its key.
+/// than an election timeout. No client uses its key. Returns the size of the largest value.
 fn add_large_writes(
     settings: &Settings,
     script: &mut Vec<(VirtualTime, ScriptStep)>,
     rng: &mut Rng,
-) {
+) -> u64 {
     let timeout_ms = settings.election_ticks * settings.tick_ms;
     let limits: Vec<_> = script
         .iter()
@@ -288,13 +295,16 @@ fn add_large_writes(
             _ => None,
         })
         .collect();
+    let mut largest = 0;
     for (at, bytes_per_ms) in limits {
         let size = rng.between(1, 3 * timeout_ms * bytes_per_ms).min(MAX_VALUE_BYTES);
+        largest = largest.max(size);
         let bytes = usize::try_from(size).expect("size fits in usize");
         let command = Command::put(LARGE_VALUE_KEY, vec![0; bytes]);
         script.push((at, ScriptStep::Act(Action::Submit { command, via: None })));
     }
     script.sort_by_key(|(at, _)| *at);
+    largest
 }
 
 /// The stores whose disks are corrupted or wiped by these steps.

@@ -4,7 +4,7 @@ use cluster::Server;
 use invariants::{FollowerProgress, Observation, ProgressLimits, ProgressReport};
 use raft::progress::Progress;
 use raftstore::Store;
-use types::{id::StoreId, raft::Role, store::MAX_VALUE_BYTES};
+use types::{id::StoreId, raft::Role};
 
 use super::{Reason, SoakRun};
 
@@ -25,7 +25,7 @@ impl SoakRun {
                     in_flight_appends: limits.in_flight_appends as u64,
                     in_flight_bytes: limits.in_flight_bytes as u64,
                     // A single entry is sent even if it exceeds the limit.
-                    append_bytes: limits.append_bytes as u64 + MAX_VALUE_BYTES,
+                    append_bytes: limits.append_bytes as u64 + self.plan.large_value_bytes,
                 },
                 seen: &seen,
             };

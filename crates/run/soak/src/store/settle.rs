@@ -143,6 +143,7 @@ impl SoakRun {
         self.submit_unique_put(region, Bytes::from_static(FINAL_WRITE_KEY));
         self.advance_to(self.now().plus(self.election_timeout_us() / 2))?;
         self.plan.core = survivors;
+        self.has_bare_quorum = true;
         for store in self.stores_outside_core() {
             self.act(Action::Crash { store });
         }

@@ -429,7 +429,8 @@ impl SoakRun {
 fn quorum_that_the_scheduler_destroys_is_a_failure() {
     let mut soak_run = quiet_run();
     soak_run.act(Action::Crash { store: StoreId::new(3) });
-    // Only the checker takes the spare stores to be unreachable, so the scheduler promotes one.
+    // Only the checker assumes that the spare stores are unreachable, so the scheduler promotes
+    // one.
     soak_run.scheduler_changes.on_heal(&[4, 5].map(StoreId::new), soak_run.now());
     let end = soak_run.run_ms(30_000);
     assert!(

@@ -9,7 +9,8 @@ use soak::{Profile, Totals, run};
 const SEED_COUNT: u64 = 8;
 /// Number of fixed seeds that together contain every fault and rare event. A change to the engine
 /// or to the soak alters their runs, and may require more seeds.
-const COVERAGE_SEED_COUNT: u64 = 120;
+const STORE_COVERAGE_SEED_COUNT: u64 = 40;
+const MULTI_RAFT_COVERAGE_SEED_COUNT: u64 = 120;
 const THREADS: u64 = 2;
 
 /// Runs `seeds` consecutive seeds, starting at `from`, and asserts that none fails.
@@ -47,6 +48,21 @@ fn check_liveness(totals: &Totals) {
     assert!(activity.leader_permille() >= 500, "{activity:?}");
 }
 
+fn check_coverage(all: &Totals) {
+    check_liveness(all);
+    assert!(all.faults.values().all(|times| *times > 0), "{:?}", all.faults);
+    assert!(all.rare.values().all(|times| *times > 0), "{:?}", all.rare);
+    // Up to 5% of the seeds may end with a cluster that is expected to stay unavailable. The usual
+    // limit is 2%, which a small sample can exceed by chance.
+    assert!(all.unavailable_seeds * 20 <= all.seeds, "{:?}", all.unavailable);
+}
+
+#[test]
+#[ignore = "slow: more seeds"]
+fn store_soak_covers_all_events() {
+    check_coverage(&run_soak(Profile::Store, 1, STORE_COVERAGE_SEED_COUNT));
+}
+
 #[test]
 fn soaked_clusters_make_progress() {
     for profile in [Profile::Store, Profile::MultiRaft] {
@@ -78,12 +94,6 @@ mod nightly {
     #[test]
     #[ignore = "slow: more seeds"]
     fn long_multiraft_soak_covers_all_events() {
-        let all = run_soak(Profile::MultiRaft, 1, COVERAGE_SEED_COUNT);
-        check_liveness(&all);
-        assert!(all.faults.values().all(|times| *times > 0), "{:?}", all.faults);
-        assert!(all.rare.values().all(|times| *times > 0), "{:?}", all.rare);
-        // Up to 5% of the seeds may end with a cluster that is expected to stay unavailable. The
-        // usual limit is 2%, which a small sample can exceed by chance.
-        assert!(all.unavailable_seeds * 20 <= all.seeds, "{:?}", all.unavailable);
+        check_coverage(&run_soak(Profile::MultiRaft, 1, MULTI_RAFT_COVERAGE_SEED_COUNT));
     }
 }

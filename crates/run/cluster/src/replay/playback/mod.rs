@@ -122,8 +122,8 @@ pub struct Playback {
 }
 
 impl Playback {
-    /// Creates a playback that has no position until [`Playback::seek`] is called. `registries` must
-    /// match the recorded run.
+    /// Creates a playback that has no position until [`Playback::seek`] is called. `registries`
+    /// must match the recorded run.
     #[must_use]
     pub const fn new(recording: Recording, registries: RuleRegistries) -> Self {
         Self {
