@@ -291,7 +291,6 @@ messages-answered = { $count } answered
 messages-answered-with = { $count } answered ({ $flags })
 messages-waiting = { $text }, still waiting after { $time }
 messages-waited = { $text }, blocking for up to { $time }
-messages-silence = { $from } was the leader, but sent nothing from { $start } to { $end } s. All that time, its { $call } call to { $to } was blocked.
 messages-request = Last request:
 messages-reply = Reply:
 messages-mit = `Call` blocks its goroutine until the reply arrives, or the network reports a loss.

@@ -242,7 +242,6 @@ messages-answered = { $count } 条已回复
 messages-answered-with = { $count } 条已回复（{ $flags }）
 messages-waiting = { $text }，{ $time }后仍在等待
 messages-waited = { $text }，最长阻塞 { $time }
-messages-silence = { $from } 是 Leader，却在 { $start } 至 { $end } 秒之间没有发送任何请求。这段时间里，它对 { $to } 的 { $call } 调用一直阻塞。
 messages-request = 最后的请求：
 messages-reply = 回复：
 messages-mit = `Call` 会阻塞所在的 goroutine，直到收到回复或网络报告消息丢失。

@@ -47,8 +47,6 @@ pub struct Findings {
 pub struct Messages {
     /// Names the period that the rows cover.
     pub heading: Text,
-    /// The last time that a leader sent nothing while one of its calls was blocked.
-    pub silence: Option<Text>,
     pub rows: Vec<MessageRow>,
     /// How to read the rows.
     pub notes: Vec<Text>,

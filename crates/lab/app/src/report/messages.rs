@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use super::evidence::Values;
 use crate::{
-    controls::{Note, Paragraph},
+    controls::Paragraph,
     source::SourceExcerpt,
 };
 
@@ -30,9 +30,6 @@ pub(super) fn MessageTable(MessageTableProps { messages }: &MessageTableProps) -
         <section class="lab__card report__messages" data-testid="lab-messages">
             <div class="lab-panel">
                 <h2 class="lab__subheading">{ t.format_arg(&messages.heading) }</h2>
-                if let Some(silence) = &messages.silence {
-                    <Note icon="hourglass">{ t.format_arg(silence) }</Note>
-                }
                 <table class="messages">
                     <thead>
                         <tr>

@@ -11,13 +11,7 @@ use lab_protocol::{
 use trace::{Code, Fields, Kind, Line, Request, Step, Timed, Value, store_of};
 use types::time::US_PER_MS;
 
-use super::{
-    CONTEXT_LINES,
-    events::TraceIndex,
-    evidence::field_span,
-    servers::Servers,
-    silence::{Silence, SilenceFinder},
-};
+use super::{CONTEXT_LINES, events::TraceIndex, evidence::field_span, servers::Servers};
 use crate::view::{function_label, quote_source, search::format_short_duration, server_name, t};
 
 /// The table covers at least this many microseconds, which is how long both courses' testers wait
@@ -103,10 +97,8 @@ pub(super) fn last_messages(
 ) -> Option<Messages> {
     let mut traffic = Traffic { end_us, ..Traffic::default() };
     let mut servers = Servers::default();
-    let mut silences = SilenceFinder::default();
     for timed in index.events() {
         servers.apply(&timed);
-        silences.record(&timed);
         traffic.record(timed);
     }
     if traffic.exchanges.is_empty() {
@@ -115,9 +107,6 @@ pub(super) fn last_messages(
 
     let start_us = quiet_us.min(end_us.saturating_sub(MIN_PERIOD_US));
     let mut batches = merge_cut_routes(traffic.batches(start_us, program));
-    // TinyKV's trace omits heartbeats, so its leaders only seem silent.
-    let silence = if traffic.is_tinykv { None } else { silences.finish(end_us) };
-    let blocked = silence.as_ref().and_then(|silence| traffic.locate(&silence.call, program));
     sort_batches(&mut batches);
     let omitted = batches.len().saturating_sub(MAX_ROWS);
     batches.truncate(MAX_ROWS);
@@ -139,8 +128,7 @@ pub(super) fn last_messages(
         )),
         rows: batches.iter().map(|batch| traffic.row(batch, &servers)).collect(),
         notes,
-        silence: silence.map(|silence| describe_silence(&silence, &servers)),
-        quotes: quote_senders(blocked.as_ref(), &batches, program),
+        quotes: quote_senders(&batches, program),
     })
 }
 
@@ -378,28 +366,16 @@ fn sort_batches(batches: &mut [Batch<'_>]) {
     });
 }
 
-fn describe_silence(silence: &Silence<'_>, servers: &Servers) -> Text {
-    let text = message!(
-        "messages-silence",
-        from = server_name(silence.call.from),
-        to = server_name(silence.call.to),
-        call = silence.call.call,
-        start = format_seconds(silence.start_us),
-        end = format_seconds(silence.end_us)
-    );
-    servers.in_group(silence.group, text).into()
-}
-
-/// Quotes the `blocked` call, and the lines whose requests are missing or sent most often.
-fn quote_senders(blocked: Option<&Code>, batches: &[Batch<'_>], program: &Program) -> Vec<Quote> {
+/// Quotes the lines whose requests are missing or sent most often.
+fn quote_senders(batches: &[Batch<'_>], program: &Program) -> Vec<Quote> {
     let mut recent: Vec<&Batch<'_>> = batches.iter().filter(|batch| !batch.is_earlier).collect();
     recent.sort_by_key(|batch| {
         std::cmp::Reverse((batch.missing(), !batch.is_cut, batch.exchanges.len()))
     });
     let mut places = BTreeSet::new();
-    blocked
+    recent
         .into_iter()
-        .chain(recent.into_iter().filter_map(|batch| batch.code.as_ref()))
+        .filter_map(|batch| batch.code.as_ref())
         .filter(|code| places.insert(code.place()))
         .take(MAX_QUOTES)
         .map(|code| quote_source(program, code, function_label(code), CONTEXT_LINES))

@@ -6,7 +6,6 @@ mod evidence;
 mod faults;
 mod messages;
 mod servers;
-mod silence;
 #[cfg(test)]
 mod tests;
 

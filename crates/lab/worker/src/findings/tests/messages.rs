@@ -100,29 +100,6 @@ fn slow_loss_shows_how_long_the_call_blocked() {
 }
 
 #[test]
-fn leader_that_is_silent_during_a_blocked_call_is_noted() {
-    let silence = |later: Vec<String>, end_ms| {
-        let lines = [at_ms(100, [request(1, 0, 2, "AppendEntries")]), later];
-        let text = messages(&lines, end_ms)?.silence?;
-        Some(trace_check::locale(Lang::En).format_arg(&text))
-    };
-    let until = |end| {
-        Some(format!(
-            "S0 was the leader, but sent nothing from 0.100 to {end} s. \
-             All that time, its AppendEntries call to S2 was blocked."
-        ))
-    };
-    let steps_down = |ms| at_ms(ms, [state(0, 2, -1, false, 0)]);
-    assert_eq!(silence(Vec::new(), 900), until("0.900"));
-    assert_eq!(silence(steps_down(500), 900), until("0.500"));
-    assert_eq!(silence(at_ms(700, [step(1, "lost")]), 900), until("0.700"));
-    assert_eq!(silence(steps_down(200), 900), None);
-    assert_eq!(silence(at_ms(110, [step(1, "lost")]), 900), None);
-    let heartbeats = (2..9).flat_map(|rpc| at_ms(rpc * 100, exchange(rpc, true)));
-    assert_eq!(silence(heartbeats.collect(), 900), None);
-}
-
-#[test]
 fn line_that_sends_several_types_is_replaced_by_its_caller() {
     let via = |line, caller| format!(r#"{line},"via":{{"at":"{caller}"}}"#);
     let append = via(request(1, 0, 1, "AppendEntries"), "raft.go:20");
