@@ -1,14 +1,13 @@
 //! Orders the bugs of a search, and describes them in the same words for the page and the CLI.
 
 use i18n::{Arg, Message, format::format_seconds, key, message};
-use trace_check::{Code, Symptom};
+use trace_check::Code;
 
 use crate::{Bug, BugTest, Cause, InconclusiveReason, Program, SearchProgress, part::TestOrder};
 
 /// Number of schedules listed for each test of a bug.
 const MAX_SCHEDULES_SHOWN: usize = 4;
 const MAX_TITLE_CHARS: usize = 80;
-const TINYKV_TIMEOUT: &str = "panic: request timeout";
 
 impl Cause {
     /// What happened. If only the test's failure message `reason` says that, its start.
@@ -43,21 +42,27 @@ impl Bug {
         self.tests.iter().find_map(|test| test.reason.as_deref())
     }
 
-    /// Whether the title is a test's message that starts with `text`.
-    fn is_titled(&self, text: &str) -> bool {
-        self.cause.quoted_message(self.reason()).is_some_and(|title| title.starts_with(text))
-    }
-
-    /// The query that opens the entry of *My test fails* for how the shortest run ended:
-    /// `mit/terms-climb TestReElection3A`. The test orders the entry's causes.
+    /// The query for *My test fails*, whose test orders the causes. It names the stall in which the
+    /// shortest run ended, as in `mit/terms-climb TestReElection3A`, or else quotes a test.
     #[must_use]
     pub fn catalog_query(&self, program: &Program) -> Option<String> {
-        let stalled = self.context.end.as_ref().and_then(|end| end.symptom);
-        let timed_out = program.is_tinykv() && self.is_titled(TINYKV_TIMEOUT);
-        let symptom = stalled.or(timed_out.then_some(Symptom::RequestTimeout))?;
+        let Some(symptom) = self.context.end.as_ref().and_then(|end| end.symptom) else {
+            return self.unexplained_output(program);
+        };
         let course = if program.is_tinykv() { "tinykv" } else { "mit" };
         let test = program.test_name(self.shortest.1.test)?;
         Some(format!("{course}/{} {test}", symptom.id()))
+    }
+
+    /// What `go test` prints for one of the course's tests, if nothing else is known about the bug.
+    fn unexplained_output(&self, program: &Program) -> Option<String> {
+        if !matches!(self.cause, Cause::Failed { .. }) {
+            return None;
+        }
+        self.tests.iter().filter(|test| program.is_course_test(test.test)).find_map(|test| {
+            let message = test.reason.as_deref()?.lines().next()?;
+            Some(format!("--- FAIL: {}\n{message}", program.test_name(test.test)?))
+        })
     }
 
     /// Says whether a test fails here. Time is simulated, so `go test` can disagree.

@@ -585,7 +585,7 @@ fn raft_test_that_delays_only_slow_down_is_inconclusive() {
 }
 
 #[test]
-fn catalog_query_names_the_stall_and_is_absent_without_one() {
+fn catalog_query_names_the_stall_or_else_quotes_the_test() {
     let query = |us: u64| {
         let output = format!(
             "{{\"us\":1,\"start\":0,\"incarnation\":1,\"of\":3}}\n\
@@ -595,20 +595,18 @@ fn catalog_query_names_the_stall_and_is_absent_without_one() {
         search(&[&output])[0].catalog_query(&program())
     };
     assert_eq!(query(5_000_000).as_deref(), Some("mit/elections-stop TestA"));
-    assert_eq!(query(2), None);
+    assert_eq!(query(2).as_deref(), Some("--- FAIL: TestA\nFatal: my own message"));
 }
 
 #[test]
-fn catalog_query_names_tinykv_timeout_without_a_stall() {
-    let mut tinykv = program();
-    tinykv.course = "tinykv".to_owned();
-    let bug = |message: &str| {
-        let mut bug = search(&["Fatal: no\n--- FAIL: TestA\n"]).remove(0);
-        bug.tests[0].reason = Some(message.to_owned());
-        bug
+fn catalog_query_quotes_only_unexplained_failures_of_the_course() {
+    let query = |test: &str, output: &str| {
+        let program = Program { tests: vec![test.to_owned()], ..program() };
+        search(&[output])[0].catalog_query(&program)
     };
-    let timeout = bug("panic: request timeout");
-    assert_eq!(timeout.catalog_query(&tinykv).as_deref(), Some("tinykv/request-timeout TestA"));
-    assert_eq!(timeout.catalog_query(&program()), None);
-    assert_eq!(bug("panic: my own message").catalog_query(&tinykv), None);
+    let panic = panic_at(&[("tinykv/kv/test_raftstore.(*Cluster).Request", "cluster.go:83")]);
+    let timeout = query("TestA", &panic.replace("panic: oh", "panic: request timeout"));
+    assert_eq!(timeout.as_deref(), Some("--- FAIL: TestA\npanic: request timeout"));
+    assert_eq!(query("TestGeneratedFaults2A", "Fatal: no\n--- FAIL: TestA\n"), None);
+    assert_eq!(query("TestA", &student_panic()), None);
 }
