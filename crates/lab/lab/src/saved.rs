@@ -20,7 +20,7 @@ pub struct SavedRun {
     pub test: String,
     /// The run, with its trace.
     pub result: RunResult,
-    /// The source code. Empty except in public examples.
+    /// The source code. Empty unless `check-raft --with-code` saved the run.
     pub files: SourceFiles,
 }
 

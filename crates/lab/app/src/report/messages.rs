@@ -6,10 +6,7 @@ use ui::hooks::use_translation;
 use yew::prelude::*;
 
 use super::evidence::Values;
-use crate::{
-    controls::Paragraph,
-    source::SourceExcerpt,
-};
+use crate::{controls::Paragraph, source::SourceExcerpt};
 
 const COLUMNS: [Key; 4] = [
     key!("messages-servers"),

@@ -1,6 +1,7 @@
 //! Tests for loading a build, searching it for bugs and showing runs.
 
 mod edit_loop;
+mod example;
 mod texts;
 
 use std::rc::Rc;
