@@ -134,6 +134,14 @@ fn failed_test_orders_the_causes() {
 }
 
 #[test]
+fn failed_agreement_lists_election_bugs() {
+    let causes = lookup(NO_AGREEMENT, None).found.remove(0).causes;
+    for id in ["timer-reset-by-all", "votes-all-awaited"] {
+        assert!(causes.iter().any(|cause| cause.id == id), "{id}");
+    }
+}
+
+#[test]
 fn each_error_line_belongs_to_its_own_test() {
     let verbose = format!(
         "=== RUN   TestBasicAgree3B\n--- PASS: TestBasicAgree3B (1s)\n\
