@@ -2,6 +2,7 @@
 
 mod assets;
 mod book;
+mod licenses;
 mod offline;
 pub(crate) mod styles;
 pub(crate) mod trunk_cache;
@@ -34,6 +35,12 @@ pub(crate) enum Profile {
 }
 
 impl Profile {
+    /// The profile of the Trunk build that runs this process as a hook.
+    fn of_trunk_hook() -> Self {
+        let is_release = std::env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release");
+        if is_release { Self::Release } else { Self::Quick }
+    }
+
     /// The tools that a build needs, besides `wasm-bindgen`.
     fn tools(self) -> &'static [Tool] {
         match self {
@@ -159,6 +166,10 @@ pub(crate) fn build_release(steps: &mut Steps) -> Result<()> {
     let trunk = Trunk::prepare(Profile::Release, steps)?;
     trunk.build(&dist_dir(), steps)?;
     lab::add_to_site(&trunk, &dist_dir(), steps)?;
+    // Trunk's hook has listed only the playground's crates.
+    let mut licenses = Files::default();
+    licenses.add_licenses(&["programs", "lab-app"])?;
+    licenses.write(&dist_dir())?;
     book::build(&dist_dir(), steps)
 }
 
@@ -173,6 +184,9 @@ pub(crate) fn post_process_page() -> Result<()> {
         files.add_stylesheet(&exec::root().join("crates/web/app"))?;
         let mut site = files.with_hashed_assets()?;
         site.add_offline_manifest()?;
+        if Profile::of_trunk_hook() == Profile::Release {
+            site.add_licenses(&["programs"])?;
+        }
         Ok(site)
     })
 }

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use anyhow::{Context, Result};
 use directories::ProjectDirs;
 
+use super::Profile;
 use crate::exec;
 use crate::steps::Steps;
 use crate::tools::{self, BINARYEN, InstalledTools, Tool, WASM_BINDGEN};
@@ -33,7 +34,7 @@ pub(crate) fn provide_tools(steps: &mut Steps) -> Result<()> {
     }
 
     // The npm package has a self-contained script, whereas Trunk expects `wasm-opt.exe` on Windows.
-    let is_release = std::env::var("TRUNK_PROFILE").is_ok_and(|profile| profile == "release");
+    let is_release = Profile::of_trunk_hook() == Profile::Release;
     let wasm_opt = wasm_opt_path(cache);
     if is_release && cfg!(unix) && is_missing(&BINARYEN, &wasm_opt) {
         match tools::prepare(&[BINARYEN], steps) {

@@ -6,7 +6,6 @@ pub(crate) mod engine;
 mod permanent;
 #[cfg(test)]
 mod tests;
-mod third_party;
 
 use std::path::{Path, PathBuf};
 
@@ -60,16 +59,14 @@ pub(crate) fn run(options: &Release, steps: &mut Steps) -> Result<()> {
     Ok(())
 }
 
-/// Adds the licenses, the package metadata and the checksums to a built page.
+/// Adds the package metadata and the checksums to a built page.
 fn build_site(mut site: Files) -> Result<Files> {
-    ensure!(
-        site.get("index.html").is_some(),
-        "the page has no index.html: build it with `cargo xtask build`"
-    );
-    for license in ["LICENSE-APACHE", "LICENSE-MIT", "NOTICE"] {
-        site.add_file_by_base_name(&exec::root().join(license))?;
+    for name in ["index.html", "NOTICE"] {
+        ensure!(
+            site.get(name).is_some(),
+            "the page has no {name}: build it with `cargo xtask build`"
+        );
     }
-    site.add("THIRD-PARTY-LICENSES", third_party::list_licenses()?.into_bytes());
     site.add("README.md", include_str!("README.md").into());
     site.add("package.json", package_json().into_bytes());
     site.add(CHECKSUM_FILE, site.list_checksums().into_bytes());

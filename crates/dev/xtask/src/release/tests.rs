@@ -4,6 +4,7 @@ use crate::files::hex_digest;
 fn fake_site() -> Result<Files> {
     let mut page = Files::default();
     page.add("index.html", "abc".into());
+    page.add("NOTICE", "notice".into());
     page.add("examples/gallery.html", "gallery".into());
     build_site(page)
 }
@@ -19,28 +20,13 @@ fn site_lists_checksums_of_all_other_files() -> Result<()> {
     Ok(())
 }
 
-/// The site has ports of TinyKV's tests, whose license requires both.
 #[test]
-fn site_has_notice_and_apache_license() -> Result<()> {
-    let site = fake_site()?;
-    assert!(site.text("NOTICE")?.contains("PingCAP"));
-    assert!(site.text("LICENSE-APACHE")?.contains("Version 2.0"));
-    Ok(())
-}
-
-#[test]
-fn site_has_licenses_of_linked_crates_only() -> Result<()> {
-    let site = fake_site()?;
-    let licenses = site.text("THIRD-PARTY-LICENSES")?;
-    assert!(licenses.contains("\nbytes v1.") && licenses.contains("2018 Carl Lerche"));
-    assert!(licenses.contains("\nyew v0."));
-    assert!(!licenses.contains("\nraftstore v") && !licenses.contains("\nthirtyfour v"));
-    Ok(())
-}
-
-#[test]
-fn rejects_directory_without_page() {
-    assert!(build_site(Files::default()).is_err());
+fn rejects_directory_without_page_or_notice() {
+    for name in ["index.html", "NOTICE"] {
+        let mut page = Files::default();
+        page.add(name, Vec::new());
+        assert!(build_site(page).is_err(), "only {name}");
+    }
 }
 
 #[test]
@@ -87,6 +73,7 @@ fn site_keeps_latest_patch_of_each_release() -> Result<()> {
 #[ignore = "needs Node"]
 fn hosted_site_links_to_its_release_once_that_is_published() -> Result<()> {
     let mut page = Files::default();
+    page.add("NOTICE", "notice".into());
     page.add_from_disk("index.html", &exec::root().join("index.html"))?;
     page.add_from_disk("examples/snippets.js", &exec::root().join("www/examples/snippets.js"))?;
     exec::remove_dir(&exec::report_dir("hosted-tests")?)?;

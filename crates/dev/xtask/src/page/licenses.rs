@@ -1,5 +1,5 @@
-//! The licenses of the crates that are compiled into a release. Most of them require that their
-//! notice accompanies every copy.
+//! The licenses that a site must include: ours, `NOTICE` for the ports of TinyKV's tests, and those
+//! of the crates that are compiled in, most of which require their notice in every copy.
 
 use std::collections::BTreeSet;
 use std::path::PathBuf;
@@ -8,7 +8,7 @@ use anyhow::{Context, Result};
 use serde::Deserialize;
 
 use crate::exec;
-use crate::files::read_text;
+use crate::files::{Files, read_text};
 use crate::tools::WASM_TARGET;
 
 const LICENSE_FILE_PREFIXES: [&str; 4] = ["LICENSE", "COPYING", "COPYRIGHT", "NOTICE"];
@@ -29,13 +29,24 @@ struct Package {
     manifest_path: PathBuf,
 }
 
+impl Files {
+    /// Adds the license files of a site whose programs are in `packages`.
+    pub(super) fn add_licenses(&mut self, packages: &[&str]) -> Result<()> {
+        for name in ["LICENSE-APACHE", "LICENSE-MIT", "NOTICE"] {
+            self.add_file_by_base_name(&exec::root().join(name))?;
+        }
+        self.add("THIRD-PARTY-LICENSES", list_licenses(packages)?.into_bytes());
+        Ok(())
+    }
+}
+
 /// Returns a section for each crate, with its license, its repository and its license files.
-pub(super) fn list_licenses() -> Result<String> {
+fn list_licenses(packages: &[&str]) -> Result<String> {
     let mut cargo = exec::cargo();
     cargo.args(["metadata", "--format-version", "1", "--filter-platform", WASM_TARGET]);
     let metadata: Metadata = serde_json::from_slice(&exec::run(&mut cargo)?)
         .context("cannot read the output of `cargo metadata`")?;
-    let linked = linked_crates()?;
+    let linked = linked_crates(packages)?;
     metadata
         .packages
         .iter()
@@ -44,10 +55,11 @@ pub(super) fn list_licenses() -> Result<String> {
         .collect()
 }
 
-/// The crates in the page and the lab. Ours are followed by their paths, so they match no title.
-fn linked_crates() -> Result<BTreeSet<String>> {
+/// The crates in `packages`. Ours are followed by their paths, so they match no title.
+fn linked_crates(packages: &[&str]) -> Result<BTreeSet<String>> {
     let mut tree = exec::cargo();
-    tree.args(["tree", "--package", "programs", "--package", "lab-app", "--target", WASM_TARGET]);
+    tree.args(["tree", "--target", WASM_TARGET]);
+    tree.args(packages.iter().flat_map(|package| ["--package", package]));
     tree.args(["--edges", "normal,no-proc-macro", "--prefix", "none"]);
     Ok(String::from_utf8(exec::run(&mut tree)?)?.lines().map(str::to_owned).collect())
 }
@@ -79,5 +91,23 @@ impl Package {
             }
         }
         Ok(files)
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn site_has_notice_and_licenses_of_linked_crates_only() -> Result<()> {
+        let mut site = Files::default();
+        site.add_licenses(&["programs"])?;
+        assert!(site.text("NOTICE")?.contains("PingCAP"));
+        assert!(site.text("LICENSE-APACHE")?.contains("Version 2.0"));
+        let licenses = site.text("THIRD-PARTY-LICENSES")?;
+        assert!(licenses.contains("\nbytes v1.") && licenses.contains("2018 Carl Lerche"));
+        assert!(licenses.contains("\nyew v0."));
+        assert!(!licenses.contains("\nraftstore v") && !licenses.contains("\nthirtyfour v"));
+        Ok(())
     }
 }
