@@ -38,6 +38,7 @@ fn guide_snippets(language: &str) -> Vec<&'static str> {
 }
 
 /// Serves `html` as the course page, along with the guide's example files and the `extra` files.
+/// They are under a base path, like a project's pages on GitHub.
 async fn serve_course_page(
     fixture: &Fixture,
     html: &str,
@@ -50,7 +51,7 @@ async fn serve_course_page(
         let named = file.strip_prefix("# ").and_then(|file| file.split_once('\n'));
         files.push(named.context("a TOML snippet has no file name comment")?);
     }
-    let page = |(name, text): &(&str, &str)| (format!("/{name}"), text.as_bytes().to_vec());
+    let page = |(name, text): &(&str, &str)| (format!("/cs244/{name}"), text.as_bytes().to_vec());
     let pages: BTreeMap<_, _> = files.iter().chain(extra).map(page).collect();
     let hosting = Hosting { pages, ..Hosting::default() };
     fixture.serve(hosting).await
@@ -109,7 +110,7 @@ async fn figure_8_opens_by_url_and_in_course_page() -> Result<()> {
         press(&page, PAGE_DOWN).await?;
         page.wait_for_data(&by("store").with("store", "5"), "role", "leader").await?;
         wait_for_text(&page, "[data-testid=headline]", "(b) S1 crashes").await?;
-        page.session.driver.goto(site.url("/course.html")).await?;
+        page.session.driver.goto(site.url("/cs244/course.html")).await?;
         ensure!(send_command(&page, "state").await?["term"] == 2);
         Ok(())
     })
@@ -121,7 +122,7 @@ async fn challenge_works_on_host_without_cors() -> Result<()> {
     run_parallel(|fixture| async move {
         let site =
             serve_course_page(&fixture, guide_snippets("html")[1], &[("grades.toml", "")]).await?;
-        let page = open_url(&fixture, &site.url("/course.html")).await?;
+        let page = open_url(&fixture, &site.url("/cs244/course.html")).await?;
         let state = send_command(&page, "state").await?;
         ensure!(state["leader"] == 1 && state["term"] == 1, "{state}");
         ensure!(send_command(&page, "crash S1").await.is_err(), "crash was allowed");
@@ -137,11 +138,35 @@ async fn challenge_works_on_host_without_cors() -> Result<()> {
         ensure!(link.is_some_and(|link| link.contains("#run=")));
         // The element fetches only the files named in its attributes.
         let can_fetch = "return await fetchFile(a[0]).then(() => true, () => false)";
-        for (file, is_allowed) in [("/week5.toml", true), ("/grades.toml", false)] {
+        for (file, is_allowed) in [("/cs244/week5.toml", true), ("/cs244/grades.toml", false)] {
             ensure!(
                 page.eval_async::<bool>(can_fetch, &[json!(site.url(file))]).await? == is_allowed
             );
         }
+        Ok(())
+    })
+    .await
+}
+
+/// Of the built-in challenges, this one is the tallest.
+#[tokio::test]
+async fn challenge_fits_iframe_of_documented_height() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let guide = include_str!("../../docs/guide/embedding.md");
+        let (_, rest) =
+            guide.split_once("a challenge needs `").context("no height in the guide")?;
+        let (height, _) = rest.split_once('`').context("no end of the height")?;
+        let url = format!("{PLACEHOLDER_PLAYGROUND_URL}?scenario=challenge-figure-8&embed=1");
+        let html =
+            format!(r#"<iframe src="{url}" width="1000" {height} frameborder="0"></iframe>"#);
+        let site = serve_course_page(&fixture, &html, &[]).await?;
+        let page = open_url(&fixture, &site.url("/cs244/course.html")).await?;
+        page.session.driver.enter_frame(0).await?;
+        page.find(&by("challenge-undo")).await?;
+        let hidden = "const figure = document.querySelector('.figure');
+            return figure.scrollHeight - figure.clientHeight";
+        let pixels: u32 = page.eval(hidden, &[]).await?;
+        ensure!(pixels == 0, "{pixels} pixels are cut off");
         Ok(())
     })
     .await
@@ -159,7 +184,7 @@ async fn embedded_challenge_survives_undo_and_back() -> Result<()> {
         let html = guide_snippets("html")[1].replace("week5", "vote");
         let files = [("vote.toml", file), ("other.html", "<title>Other</title>")];
         let site = serve_course_page(&fixture, &html, &files).await?;
-        let page = open_url(&fixture, &site.url("/course.html")).await?;
+        let page = open_url(&fixture, &site.url("/cs244/course.html")).await?;
         for line in ["partition S1 | S2 S3", "crash S2"] {
             send_command(&page, line).await?;
         }
@@ -170,7 +195,7 @@ async fn embedded_challenge_survives_undo_and_back() -> Result<()> {
         page.wait_for_data(&voter, "status", "up").await?;
 
         let driver = &page.session.driver;
-        driver.goto(site.url("/other.html")).await?;
+        driver.goto(site.url("/cs244/other.html")).await?;
         driver.back().await?;
         page.enter_embed("raft-playground").await?;
         page.wait_for_data(&by("transport-play"), "running", "true").await?;
@@ -214,7 +239,7 @@ async fn own_run_becomes_figure_in_link_and_embed() -> Result<()> {
             serve_course_page(&fixture, &field_value(&page, "share-html").await?, &[]).await?;
 
         let caption = "[data-testid=stage-caption], [data-testid=caption]";
-        for (url, is_embed) in [(site.url("/course.html"), true), (link, false)] {
+        for (url, is_embed) in [(site.url("/cs244/course.html"), true), (link, false)] {
             page.session.driver.goto(url).await?;
             if is_embed {
                 page.enter_embed("raft-playground").await?;
@@ -271,7 +296,7 @@ mod chromium {
             ];
             let html = format!("<script src=\"{PLACEHOLDER_PLAYGROUND_URL}embed.js\"></script>");
             let site = serve_course_page(&fixture, &html, &files).await?;
-            let page = open_url(&fixture, &site.url("/course.html")).await?;
+            let page = open_url(&fixture, &site.url("/cs244/course.html")).await?;
             let (step, notice) = ("[data-testid=lesson-step]", "[data-testid=notice]");
             for (attributes, selector, expected) in [
                 ("scenario=lesson.toml lang=zh", step, "Only in English."),
