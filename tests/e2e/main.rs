@@ -18,6 +18,7 @@ mod journeys;
 mod keyboard;
 mod offline;
 mod place;
+mod processes;
 mod recording;
 mod reload;
 mod replica_reads;

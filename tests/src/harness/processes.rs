@@ -59,12 +59,38 @@ fn map_descendants<T>(ancestor: u32, f: impl Fn(&Process) -> T) -> BTreeMap<Pid,
     };
     let kind = ProcessRefreshKind::nothing().with_cpu().without_tasks();
     system.refresh_processes_specifics(ProcessesToUpdate::All, true, kind);
-    let mut pids = vec![Pid::from_u32(ancestor)];
-    let mut next = 0;
-    while let Some(parent) = pids.get(next).copied() {
-        let children = system.processes().values().filter(|child| child.parent() == Some(parent));
-        pids.extend(children.map(Process::pid));
-        next += 1;
+    let lineage = |process: &Process| Lineage {
+        parent: process.parent().map(Pid::as_u32),
+        started_s: process.start_time(),
+    };
+    let processes =
+        system.processes().iter().map(|(pid, process)| (pid.as_u32(), lineage(process)));
+    let pids = find_descendants(ancestor, processes.collect()).into_iter().map(Pid::from_u32);
+    pids.filter_map(|pid| Some((pid, f(system.process(pid)?)))).collect()
+}
+
+/// The parent of a process, and when the process started.
+#[derive(Debug, Clone, Copy)]
+pub struct Lineage {
+    pub parent: Option<u32>,
+    /// In seconds since the epoch, or 0 if the system denies access to the process.
+    pub started_s: u64,
+}
+
+/// Returns the IDs of the descendants of `ancestor`. On Windows, an orphan keeps the ID of its dead
+/// parent, which a later process can get. So no process is a child of one that started after it.
+#[must_use]
+pub fn find_descendants(ancestor: u32, mut processes: BTreeMap<u32, Lineage>) -> Vec<u32> {
+    let mut descendants = Vec::new();
+    let mut parents = Vec::from_iter(processes.remove_entry(&ancestor));
+    while let Some((id, parent)) = parents.pop() {
+        let is_child = |_: &u32, process: &mut Lineage| {
+            process.parent == Some(id) && process.started_s >= parent.started_s
+        };
+        for (child, lineage) in processes.extract_if(.., is_child) {
+            descendants.push(child);
+            parents.push((child, lineage));
+        }
     }
-    pids.into_iter().skip(1).filter_map(|pid| Some((pid, f(system.process(pid)?)))).collect()
+    descendants
 }
