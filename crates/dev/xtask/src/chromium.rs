@@ -91,6 +91,9 @@ pub(crate) fn check_start(browser: &Path) -> Result<()> {
     let log = exec::report_dir("logs")?.join("browser-start.log");
     let mut command = exec::command(browser);
     command.args(["--headless", "--no-sandbox", "--no-first-run", "--remote-debugging-port=0"]);
+    // Without this, Chrome 138 and later relaunches itself and exits in an administrator's terminal
+    // on Windows.
+    command.arg("--enable-automation");
     command.arg(format!("--user-data-dir={}", profile.display())).arg("about:blank");
     command.stdout(Stdio::null()).stderr(File::create(&log)?);
     let mut process =
@@ -107,10 +110,15 @@ pub(crate) fn check_start(browser: &Path) -> Result<()> {
     // The browser's helper processes may still hold some of its files.
     drop(std::fs::remove_dir_all(&profile));
 
+    let problem = if is_snap(browser) {
+        "is a snap, which cannot write to the temporary directory"
+    } else {
+        "does not start"
+    };
     ensure!(
         is_usable,
-        "{} does not start, or cannot write to the temporary directory, as is the case for a snap \
-         (see {}). Install Google Chrome, or set {BROWSER_VARIABLE} to another browser's path",
+        "{} {problem} (see {}). Install Google Chrome, or set {BROWSER_VARIABLE} to another \
+         browser's path",
         browser.display(),
         log.display()
     );
@@ -168,13 +176,23 @@ mod tests {
     use crate::stand_in::{Server, write_program};
 
     #[test]
-    fn snap_is_recognized_and_fails_with_advice() -> Result<()> {
+    fn start_check_automates_and_blames_only_a_snap() -> Result<()> {
         let browser = exec::report_dir("snap tests")?.join("chromium-browser");
         write_program(&browser, "/snap/bin/chromium")?;
         assert!(is_snap(&browser) && !is_snap(Path::new("/bin/sh")));
         let error = check_start(&browser).expect_err("the browser reports no port").to_string();
-        assert!(error.contains("set CHROMIUM"), "{error}");
-        Ok(())
+        assert!(error.contains("is a snap") && error.contains("set CHROMIUM"), "{error}");
+
+        write_program(&browser, "crashed")?;
+        let error = check_start(&browser).expect_err("the browser reports no port").to_string();
+        assert!(error.contains("does not start"), "{error}");
+
+        // Like an elevated Chrome on Windows, this one exits unless it is automated.
+        let elevated = r#"; for flag; do case $flag in
+            --enable-automation) automated=1;; --user-data-dir=*) dir=${flag#*=};; esac; done
+            [ $automated ] && mkdir -p "$dir" && touch "$dir/DevToolsActivePort""#;
+        write_program(&browser, elevated)?;
+        check_start(&browser)
     }
 
     #[test]
