@@ -21,6 +21,18 @@ jobs:
           arguments: --workspace --locked
           command-arguments: advisories licenses
 
+  # A new user gets the latest Rust, whereas the other jobs use the oldest supported one.
+  stable:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v5
+      - uses: actions/setup-node@v5
+        with:
+          node-version: 20
+      - run: rustup update stable && rustup default stable
+      - run: cargo xtask test
+
   test:
     runs-on: ubuntu-24.04
     container:
