@@ -8,23 +8,25 @@ use frames::OperationState;
 use types::{
     id::{ClientId, OperationId},
     store::{Command, CommandResult},
-    time::VirtualTime,
+    time::US_PER_MS,
 };
 
 use super::{
     failure::{Failure, LineResult},
-    runner::{ELECTION_TIMEOUT_MS, Runner, TIMEOUT_MS},
+    runner::{Runner, TIMEOUT_MS},
 };
 
-/// Duration of the workload and its faults, in virtual milliseconds.
-const WORKLOAD_MS: u64 = 5_000;
-/// Maximum pause between a client's requests, in virtual milliseconds. It is multiplied by the
-/// number of clients to keep the total request rate low enough to follow in the UI.
-const MAX_PAUSE_MS: u64 = 20;
+/// Duration of a round's faults, in virtual milliseconds.
+const ROUND_MS: u64 = 5_000;
+/// The same for MIT's churn tests, which have a single round.
+const CHURN_ROUND_MS: u64 = 14_000;
+/// When TinyKV's first round starts, in virtual milliseconds.
+const TINYKV_START_MS: u64 = 1_000;
 /// Scan limit, large enough never to be reached.
 const SCAN_LIMIT: u32 = 100_000;
 /// Number of appends per client when all clients share one key.
 const APPENDS_PER_CLIENT: u64 = 10;
+
 /// The operations that clients perform.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 enum Mix {
@@ -48,8 +50,6 @@ pub(super) struct Client {
     /// The concatenation of the written values.
     expected: Vec<u8>,
     in_flight: Option<Request>,
-    /// Earliest time of the next request.
-    next_at: VirtualTime,
 }
 
 #[derive(Debug, Clone)]
@@ -59,8 +59,8 @@ struct Request {
 }
 
 impl Client {
-    const fn new(index: u64, mix: Mix, now: VirtualTime) -> Self {
-        Self { index, mix, written: 0, expected: Vec::new(), in_flight: None, next_at: now }
+    const fn new(index: u64, mix: Mix) -> Self {
+        Self { index, mix, written: 0, expected: Vec::new(), in_flight: None }
     }
 
     /// Returns the client's ID. The first client reuses the ID of the UI's client, so its
@@ -148,37 +148,62 @@ impl Runner {
         }
     }
 
-    /// Runs `count` clients for `WORKLOAD_MS` while injecting `faults`.
+    /// Runs one round of `count` clients under `faults`. Their last requests stay pending.
     pub(super) fn run_workload(&mut self, count: u64, faults: &[&str]) -> LineResult {
-        if faults.contains(&"unreliable") {
+        let is_tinykv = self.is_tinykv();
+        let has = |fault| faults.contains(&fault);
+        if is_tinykv {
+            let now_ms = self.now().get() / US_PER_MS;
+            self.sleep_ms(TINYKV_START_MS.saturating_sub(now_ms))?;
+        } else if has("unreliable") {
             self.make_network_unreliable()?;
         }
-        // Membership changes and partitions already trigger snapshots. Without them, disconnect a
-        // store so that it falls behind.
-        let changes_members = faults.contains(&"members");
-        let has_lagging_peers = changes_members || faults.contains(&"partitions");
-        if faults.contains(&"snapshots") && !has_lagging_peers {
-            let store = self.random_store();
-            self.set_disconnected_stores(vec![store])?;
+        let mix = self.choose_workload_mix(faults);
+        self.start_clients(count, mix)?;
+
+        if mix == Mix::OneKey {
+            while self.clients.iter().any(|client| client.written < APPENDS_PER_CLIENT) {
+                self.run_clients(100, faults)?;
+            }
+            return Ok(());
         }
-        if self.clients.is_empty() {
-            let mix = self.choose_workload_mix(faults);
-            self.start_clients(count, mix)?;
+        if has("churn") {
+            return self.run_clients(CHURN_ROUND_MS, faults);
         }
-        let end = self.deadline_in_ms(WORKLOAD_MS);
-        let mut next_network_fault = self.deadline_in_ms(300);
-        let mut next_membership_step = self.deadline_in_ms(400);
-        let mut pending_change = None;
+        if !(has("partitions") || (is_tinykv && has("unreliable"))) {
+            return self.run_clients(ROUND_MS, faults);
+        }
+        // The originals let the clients make some progress first.
+        self.run_clients(if is_tinykv { 300 } else { 1_000 }, &[])?;
+        self.run_clients(ROUND_MS, faults)?;
+        if is_tinykv {
+            self.clear_faults()?;
+        } else {
+            self.set_disconnected_stores(Vec::new())?;
+        }
+        let election_ms = self.election_timeout_ms();
+        self.sleep_ms(election_ms)
+    }
+
+    /// For `ms`, each client sends its next request as soon as the previous one has completed.
+    fn run_clients(&mut self, ms: u64, faults: &[&str]) -> LineResult {
+        let end = self.deadline_in_ms(ms);
+        let mut next_network_fault = self.now();
+        let mut next_membership_step = self.deadline_in_ms(100);
         while self.now() < end {
             if self.now() >= next_network_fault {
                 next_network_fault = self.inject_network_faults(faults)?;
             }
-            if changes_members && self.now() >= next_membership_step {
-                next_membership_step = self.step_membership_change(&mut pending_change)?;
+            if faults.contains(&"members") && self.now() >= next_membership_step {
+                next_membership_step = self.step_membership_change()?;
             }
             for index in 0..self.clients.len() {
                 self.poll_client(index)?;
-                self.send_next_request_if_due(index)?;
+                if self.clients[index].in_flight.is_none()
+                    && let Some(command) = self.next_command(index)
+                {
+                    self.send_request(index, command)?;
+                }
             }
             self.sleep_ms(5)?;
         }
@@ -186,8 +211,7 @@ impl Runner {
     }
 
     fn start_clients(&mut self, count: u64, mix: Mix) -> LineResult {
-        let now = self.now();
-        self.clients = (0..count).map(|index| Client::new(index, mix, now)).collect();
+        self.clients = (0..count).map(|index| Client::new(index, mix)).collect();
         if mix == Mix::Append {
             // Clear the values of the previous round.
             for index in 0..self.clients.len() {
@@ -198,19 +222,9 @@ impl Runner {
         Ok(())
     }
 
-    /// Clears all faults and waits for the pending requests to complete.
-    pub(super) fn clear_faults(&mut self) -> LineResult {
-        self.heal_and_restart_all()?;
-        let settings = self.settings();
-        self.change_setting("loss_permille", 0)?;
-        self.change_setting("latency_ms_max", settings.latency_ms_min)?;
-        self.sim().conductor_mut().set_client_loss(0);
-        self.sleep_ms(ELECTION_TIMEOUT_MS)?;
-        self.wait_for_clients()
-    }
-
-    /// Verifies each client's writes and deletes the keys written by the scan workload.
+    /// Waits for the pending requests, and verifies each client's writes. TinyKV then deletes them.
     pub(super) fn check_clients(&mut self) -> LineResult {
+        self.wait_for_clients()?;
         if self.clients.iter().any(|client| client.mix == Mix::OneKey) {
             return self.check_single_key_appends();
         }
@@ -219,10 +233,9 @@ impl Runner {
             self.send_request(index, command)?;
         }
         self.wait_for_clients()?;
-        if self.clients.iter().all(|client| client.mix == Mix::Scan) {
+        if self.is_tinykv() {
             self.delete_scanned_keys()?;
         }
-        self.clients.clear();
         Ok(())
     }
 
@@ -261,12 +274,8 @@ impl Runner {
         match self.operation_outcome(self.clients[index].id(), operation) {
             None => Ok(()),
             Some(OperationState::Done { result, .. }) => {
-                let max_pause_ms = MAX_PAUSE_MS * self.clients.len() as u64;
-                let pause_ms = self.rng.below(max_pause_ms + 1);
-                let next_at = self.deadline_in_ms(pause_ms);
                 let client = &mut self.clients[index];
                 client.in_flight = None;
-                client.next_at = next_at;
                 client.on_response(&command, result)
             }
             // Like the TinyKV and MIT 6.824 test clients, retry until the request succeeds.
@@ -274,19 +283,10 @@ impl Runner {
         }
     }
 
-    fn send_next_request_if_due(&mut self, index: usize) -> LineResult {
-        let now = self.now();
-        let client = &self.clients[index];
-        let is_due = client.in_flight.is_none() && now >= client.next_at;
-        if is_due && let Some(command) = self.next_command(index) {
-            self.send_request(index, command)?;
-        }
-        Ok(())
-    }
-
     /// Picks a client's next command. In mixed workloads, half of the commands are writes.
     fn next_command(&mut self, index: usize) -> Option<Command> {
         let writes = self.rng.chance(500);
+        let overwrites = self.rng.chance(100);
         let count = self.clients.len() as u64;
         let shared = Bytes::from(self.rng.below(count).to_string());
         let client = &mut self.clients[index];
@@ -296,13 +296,14 @@ impl Runner {
             Mix::Append if writes => Command::Append { key: client.append_workload_key(), value },
             Mix::Scan | Mix::Append => client.read_back_command(),
             Mix::Shared if writes => Command::Append { key: shared, value },
+            Mix::Shared if overwrites => Command::put(shared, value),
             Mix::Shared => Command::get(shared),
             Mix::OneKey if client.written == APPENDS_PER_CLIENT => return None,
             Mix::OneKey => Command::Append { key: Bytes::from_static(b"k"), value },
         })
     }
 
-    fn wait_for_clients(&mut self) -> LineResult {
+    pub(super) fn wait_for_clients(&mut self) -> LineResult {
         let end = self.deadline_in_ms(2 * TIMEOUT_MS);
         while self.clients.iter().any(|client| client.in_flight.is_some()) {
             if self.now() >= end {

@@ -6,7 +6,7 @@ use frames::{
 };
 use types::{id::StoreId, io::Stop, store::CommandResult};
 
-use super::runner::{LogUnit, TIMEOUT_MS};
+use super::runner::LogUnit;
 use crate::{ParseError, RunError, SyntaxError};
 
 /// The result of a script line. An error fails the test.
@@ -31,18 +31,24 @@ pub(super) enum Failure {
     // Failures of the cluster.
     #[error("{store} stopped: {stop}")]
     StoreStopped { store: StoreId, stop: Stop },
-    #[error("{0}: timed out after {TIMEOUT_MS} ms")]
-    Timeout(String),
+    #[error("{what}: timed out after {ms} ms")]
+    Timeout { what: String, ms: u64 },
     #[error("no leader")]
     NoLeader,
     #[error("{0} leads")]
     UnexpectedLeader(StoreId),
     #[error("{one} and {other} are both leaders in term {term}")]
     TwoLeaders { one: StoreId, other: StoreId, term: u64 },
+    #[error("{one} and {other} disagree on the term")]
+    TermsDiffer { one: StoreId, other: StoreId },
+    #[error("the keys are not split into one region with {left} and one with {right}")]
+    NotSplit { left: String, right: String },
     #[error("{0} stores failed to agree on a command")]
     NoAgreement(u64),
     #[error("the log of {store} has {size} {unit}")]
     LogTooLarge { store: StoreId, size: u64, unit: LogUnit },
+    #[error("{0} has a snapshot, although logs have no size limit")]
+    UnexpectedSnapshot(StoreId),
     #[error("the state of {store} has {bytes} bytes")]
     StateTooLarge { store: StoreId, bytes: u64 },
     #[error("got {count}, expected at most {max}")]

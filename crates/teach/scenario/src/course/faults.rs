@@ -3,61 +3,94 @@
 use frames::{ProcessStatus, action::Action};
 use types::{
     id::{RegionId, StoreId},
-    raft::Preset,
     scheduler::OperatorRequest,
     time::VirtualTime,
 };
 
 use super::{
     failure::LineResult,
-    runner::{ELECTION_TIMEOUT_MS, Runner},
+    runner::{ADMIN_TIMEOUT_MS, ELECTION_TIMEOUT_MS, Runner},
 };
+use crate::condition::is_leading;
 
-/// Message loss rate of TinyKV's drop filter.
+/// The election timeout of TinyKV's tests, in virtual milliseconds.
+const TINYKV_ELECTION_TIMEOUT_MS: u64 = 500;
+/// Message loss rate of each of TinyKV's drop filters.
 const TINYKV_LOSS_PERMILLE: u64 = 101;
 /// Message loss rate of the unreliable MIT 6.824 network.
 const MIT_LOSS_PERMILLE: u64 = 100;
 /// Maximum extra message delay on the unreliable MIT 6.824 network, in virtual milliseconds.
 const MAX_DELAY_MS: u64 = 26;
+/// The share of its messages that are reordered. Our links otherwise keep their order, whereas the
+/// original delays each message independently.
+const MIT_REORDER_PERMILLE: u64 = 100;
+/// The share of messages that are reordered in the later rounds of `TestFigure8Unreliable2C`.
+const LONG_REORDER_PERMILLE: u64 = 667;
+/// Interval between the faults of the churn tests, in virtual milliseconds.
+const CHURN_INTERVAL_MS: u64 = 700;
 /// Interval between checks of a pending membership change, in virtual milliseconds.
 const CONF_CHANGE_POLL_MS: u64 = 20;
 /// The quorum of the five stores in the Figure 8 tests.
 const FIGURE_8_QUORUM: usize = 3;
 
 /// A membership change that has been requested but not applied.
-#[derive(Debug, Clone, Copy)]
+#[derive(Debug, Clone)]
 pub(super) struct PendingChange {
+    request: OperatorRequest,
     region: RegionId,
     /// The region's `conf_ver` before the change.
     conf_ver: u64,
 }
 
 impl Runner {
-    /// Makes the network unreliable, with the message loss and delay of the course (TinyKV or MIT
-    /// 6.824) that the test belongs to.
+    /// How long the course's tests allow for an election, in virtual milliseconds.
+    pub(super) fn election_timeout_ms(&mut self) -> u64 {
+        if self.is_tinykv() { TINYKV_ELECTION_TIMEOUT_MS } else { ELECTION_TIMEOUT_MS }
+    }
+
+    /// Loses, delays and reorders messages like the unreliable network of MIT 6.824.
     pub(super) fn make_network_unreliable(&mut self) -> LineResult {
         let settings = self.settings();
-        if settings.preset == Preset::TinyKv {
-            return self.change_setting("loss_permille", TINYKV_LOSS_PERMILLE);
-        }
         self.change_setting("loss_permille", MIT_LOSS_PERMILLE)?;
+        self.change_setting("reorder_permille", MIT_REORDER_PERMILLE)?;
         self.change_setting("latency_ms_max", settings.latency_ms_min + MAX_DELAY_MS)?;
-        self.sim().conductor_mut().set_client_loss(MIT_LOSS_PERMILLE);
+        // The Raft lab has no clients. Its tests call the servers directly.
+        if settings.has_sessions() {
+            self.sim().conductor_mut().set_client_loss(MIT_LOSS_PERMILLE);
+        }
         Ok(())
     }
 
-    /// Injects a random partition or churn, if `faults` enables them. Returns the time at which to
-    /// call this again.
+    /// Heals the network, makes it reliable for the stores, and restarts the crashed ones.
+    pub(super) fn clear_faults(&mut self) -> LineResult {
+        self.heal_and_restart_all()?;
+        self.change_setting("loss_permille", 0)?;
+        self.change_setting("reorder_permille", 0)?;
+        let latency_ms = self.settings().latency_ms_min;
+        self.change_setting("latency_ms_max", latency_ms)
+    }
+
+    /// Injects the next of the network `faults` that change during a round. Returns the time at
+    /// which to call this again.
     pub(super) fn inject_network_faults(&mut self, faults: &[&str]) -> LineResult<VirtualTime> {
-        if faults.contains(&"partitions") {
-            self.partition_randomly()?;
-        }
         if faults.contains(&"churn") {
             self.inject_churn()?;
+            return Ok(self.deadline_in_ms(CHURN_INTERVAL_MS));
         }
-        let interval_ms = if self.settings().has_sessions() { 1_000 } else { 500 };
-        let jitter_ms = self.rng.below(200);
-        Ok(self.deadline_in_ms(interval_ms + jitter_ms))
+        let has_partitions = faults.contains(&"partitions");
+        if has_partitions {
+            self.partition_randomly()?;
+        }
+        if faults.contains(&"unreliable") && self.is_tinykv() {
+            // TinyKV adds another drop filter each time. Only a new partition removes the others.
+            let lost = if has_partitions { 0 } else { self.settings().loss_permille };
+            self.change_setting(
+                "loss_permille",
+                lost + (1_000 - lost) * TINYKV_LOSS_PERMILLE / 1_000,
+            )?;
+        }
+        let interval_ms = self.election_timeout_ms() + self.rng.below(200);
+        Ok(self.deadline_in_ms(interval_ms))
     }
 
     fn partition_randomly(&mut self) -> LineResult {
@@ -106,33 +139,40 @@ impl Runner {
         Ok(())
     }
 
-    /// Starts adding or removing a random peer, or polls the `pending` change if there is one.
+    /// Starts adding or removing a random peer, or polls the pending change if there is one.
     /// Returns the time at which to call this again.
-    pub(super) fn step_membership_change(
-        &mut self,
-        pending: &mut Option<PendingChange>,
-    ) -> LineResult<VirtualTime> {
-        let delay_ms = match *pending {
-            Some(change) if self.is_in_progress(change) => CONF_CHANGE_POLL_MS,
-            Some(change) => {
-                *pending = None;
-                // The operator may still be waiting for the new peer to catch up.
-                let request = OperatorRequest::Cancel { region: change.region };
-                self.act(Action::Operator { request })?;
-                1 + self.rng.below(200)
-            }
-            None => {
-                *pending = self.start_random_membership_change()?;
-                if pending.is_some() { CONF_CHANGE_POLL_MS } else { 100 }
-            }
-        };
+    pub(super) fn step_membership_change(&mut self) -> LineResult<VirtualTime> {
+        if self.pending_change.is_none() {
+            self.pending_change = self.start_random_membership_change()?;
+        }
+        let is_done = self.poll_membership_change()?;
+        let delay_ms = if is_done { self.rng.below(200) } else { CONF_CHANGE_POLL_MS };
         Ok(self.deadline_in_ms(delay_ms))
     }
 
-    fn is_in_progress(&mut self, change: PendingChange) -> bool {
+    /// Waits for the change that was pending at the end of the round, if any.
+    pub(super) fn wait_for_membership_change(&mut self) -> LineResult {
+        self.wait_until("a membership change", ADMIN_TIMEOUT_MS, Self::poll_membership_change)
+    }
+
+    /// Returns whether no change is pending anymore.
+    fn poll_membership_change(&mut self) -> LineResult<bool> {
+        let Some(PendingChange { request, region, conf_ver }) = self.pending_change.clone() else {
+            return Ok(true);
+        };
         let frame = self.frame();
-        let region = frame.regions.iter().find(|known| known.region.id == change.region);
-        region.is_some_and(|known| known.region.epoch.conf_ver == change.conf_ver)
+        let known = frame.regions.iter().find(|known| known.region.id == region);
+        if known.is_none_or(|known| known.region.epoch.conf_ver != conf_ver) {
+            self.pending_change = None;
+            // The operator may still be waiting for the new peer to catch up.
+            self.act(Action::Operator { request: OperatorRequest::Cancel { region } })?;
+            return Ok(true);
+        }
+        // Our scheduler can refuse or cancel a change, whereas TinyKV's keeps trying.
+        if frame.admin.iter().all(|admin| !admin.state.is_pending()) {
+            self.act(Action::Operator { request })?;
+        }
+        Ok(false)
     }
 
     /// Returns `None` if the random change would remove a region's last peer.
@@ -146,23 +186,24 @@ impl Runner {
             Some(_) => OperatorRequest::RemovePeer { region: region.id, store },
             None => OperatorRequest::AddPeer { region: region.id, store },
         };
-        self.act(Action::Operator { request })?;
-        Ok(Some(PendingChange { region: region.id, conf_ver: region.epoch.conf_ver }))
+        self.act(Action::Operator { request: request.clone() })?;
+        Ok(Some(PendingChange { request, region: region.id, conf_ver: region.epoch.conf_ver }))
     }
 
-    /// Runs the main loop of the Figure 8 tests. Each round submits a command to the leader and
-    /// waits briefly. In `crash` mode, the leader then crashes. Otherwise it is disconnected with
-    /// 50% probability. If no quorum remains, a random store is restarted or reconnected.
+    /// Runs the main loop of the Figure 8 tests. Each round submits a command to every leader, even
+    /// a disconnected one, and waits briefly. In `crash` mode, the latest leader then crashes.
+    /// Otherwise it is disconnected with 50% probability. If no quorum remains, a random store is
+    /// restarted or reconnected.
     pub(super) fn run_figure_8(&mut self, rounds: u64, mode: &str) -> LineResult {
         let crashes = mode == "crash";
         for round in 0..rounds {
             if !crashes && round == 200 {
-                self.change_setting("reorder_permille", 600)?;
+                self.change_setting("reorder_permille", LONG_REORDER_PERMILLE)?;
             }
             let leader = self.latest_leader();
-            if leader.is_some() {
-                self.submit_commands(1, leader)?;
-            }
+            let stores = self.frame().stores.into_iter();
+            let leaders: Vec<_> = stores.filter(is_leading).map(|store| store.id).collect();
+            self.submit_commands(1, &leaders)?;
             let max_pause_ms = if self.rng.chance(100) { ELECTION_TIMEOUT_MS / 2 } else { 13 };
             let pause_ms = self.rng.below(max_pause_ms);
             self.sleep_ms(pause_ms)?;
@@ -171,7 +212,7 @@ impl Runner {
             }
             self.restore_store_if_no_quorum(crashes)?;
         }
-        self.change_setting("reorder_permille", 0)
+        Ok(())
     }
 
     fn disrupt_leader(&mut self, leader: StoreId, crashes: bool) -> LineResult {

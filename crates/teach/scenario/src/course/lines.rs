@@ -11,12 +11,14 @@ use types::{
 
 use super::{
     failure::{Failure, LineResult},
-    runner::{BackgroundRequest, LogUnit, Runner, VALUE_BYTES},
+    runner::{Agreement, BackgroundRequest, LogUnit, Runner, TIMEOUT_MS},
 };
 use crate::parse::{parse_number, parse_store};
 
 /// First ID of the background clients, whose requests stay pending while the test continues.
 const FIRST_BACKGROUND_CLIENT: u64 = UI_CLIENT.get() + 50;
+/// How long TinyKV's tests wait for a store's data, in virtual milliseconds.
+const DATA_TIMEOUT_MS: u64 = 6_000;
 
 fn parse_store_list(texts: &[&str]) -> LineResult<Vec<StoreId>> {
     texts.iter().map(|text| Ok(parse_store(text)?)).collect()
@@ -32,6 +34,21 @@ fn check_count_at_most(count: u64, max: &str) -> LineResult {
         return Err(Failure::OverLimit { count, max });
     }
     Ok(())
+}
+
+/// Parses what follows `agree on`: the number of stores, and then any options.
+fn parse_agreement(stores: &str, mut options: &[&str]) -> LineResult<Agreement> {
+    let mut agreement = Agreement::on(parse_number(stores)?);
+    loop {
+        match *options {
+            [] => return Ok(agreement),
+            ["without", "retry"] => return Ok(Agreement { retries: false, ..agreement }),
+            ["with", count, "commands", ..] => agreement.commands = parse_number(count)?,
+            ["with", count, "bytes", ..] => agreement.value_bytes = parse_number(count)? as usize,
+            _ => return Err(Failure::UnknownInstruction(options.join(" "))),
+        }
+        options = &options[3..];
+    }
 }
 
 impl Runner {
@@ -59,24 +76,27 @@ impl Runner {
             }
             ["heal"] => self.set_disconnected_stores(Vec::new()),
             ["start", "all"] => self.heal_and_restart_all(),
-            ["start", count] => self.submit_commands(parse_number(count)?, None),
-            ["start", count, "via", via] => {
-                self.submit_commands(parse_number(count)?, Some(parse_store(via)?))
+            ["start", count] => {
+                let leader = self.latest_leader();
+                self.submit_commands(parse_number(count)?, leader.as_slice())
             }
-            ["agree", "on", count] => self.replicate_new_command(parse_number(count)?, VALUE_BYTES),
-            ["agree", "on", count, "with", bytes, "bytes"] => {
-                self.replicate_new_command(parse_number(count)?, parse_number(bytes)? as usize)
+            ["start", count, "via", ref stores @ ..] => {
+                self.submit_commands(parse_number(count)?, &parse_store_list(stores)?)
             }
-            ["agree", times, "times", "on", count] => {
-                let count = parse_number(count)?;
-                (0..parse_number(times)?)
-                    .try_for_each(|_| self.replicate_new_command(count, VALUE_BYTES))
+            ["agree", "on", stores, ref options @ ..] => {
+                self.reach_agreement(parse_agreement(stores, options)?)
+            }
+            ["agree", times, "times", "on", stores, ref options @ ..] => {
+                let agreement = parse_agreement(stores, options)?;
+                (0..parse_number(times)?).try_for_each(|_| self.reach_agreement(agreement))
             }
             ["must", ref rest @ ..] => self.execute_must(rest),
             ["another", "client", ref rest @ ..] => self.submit_in_background(rest),
             ["background", "requests", "complete"] => self.wait_for_background_requests(),
             ["unreliable", "network"] => self.make_network_unreliable(),
             ["clients", count, ref faults @ ..] => self.run_workload(parse_number(count)?, faults),
+            ["wait", "for", "clients"] => self.wait_for_clients(),
+            ["membership", "change", "completes"] => self.wait_for_membership_change(),
             ["stop", "faults"] => self.clear_faults(),
             ["figure", "8", rounds, "rounds", mode] => {
                 self.run_figure_8(parse_number(rounds)?, mode)
@@ -92,9 +112,11 @@ impl Runner {
                 Some(leader) => Err(Failure::UnexpectedLeader(leader)),
                 None => Ok(()),
             },
+            ["terms", "agree"] => self.check_terms(),
+            ["split", "between", left, "and", right] => self.check_split(left, right),
             [store, "has", key, "=", value] => {
                 let store = parse_store(store)?;
-                self.wait_until(line, |runner| {
+                self.wait_until(line, DATA_TIMEOUT_MS, |runner| {
                     Ok(runner
                         .value_on_store(store, key.as_bytes())
                         .is_some_and(|found| found == value))
@@ -102,7 +124,9 @@ impl Runner {
             }
             [store, "lacks", key] => {
                 let store = parse_store(store)?;
-                self.wait_until(line, |runner| Ok(runner.lacks_key(store, key.as_bytes())))
+                self.wait_until(line, DATA_TIMEOUT_MS, |runner| {
+                    Ok(runner.lacks_key(store, key.as_bytes()))
+                })
             }
             ["logs", "<=", max, "entries"] => {
                 self.check_log_sizes(parse_number(max)?, LogUnit::Entries)
@@ -110,6 +134,7 @@ impl Runner {
             ["logs", "<=", max, "bytes"] => {
                 self.check_log_sizes(parse_number(max)?, LogUnit::Bytes)
             }
+            ["snapshots", "only", "if", "enabled"] => self.check_snapshots_enabled(),
             ["states", "<=", max, "bytes"] => self.check_state_sizes(parse_number(max)?),
             ["messages", "<=", max] => check_count_at_most(self.step_counts().messages, max),
             ["entries", "<=", max] => check_count_at_most(self.step_counts().entries, max),
@@ -256,7 +281,7 @@ impl Runner {
             self.sim().conductor_mut().allow_any_store(request.client, request.operation);
         }
         for BackgroundRequest { client, operation } in requests {
-            self.wait_until("a response", |runner| {
+            self.wait_until("a response", TIMEOUT_MS, |runner| {
                 match runner.operation_outcome(client, operation) {
                     None => Ok(false),
                     Some(OperationState::Done { .. }) => Ok(true),

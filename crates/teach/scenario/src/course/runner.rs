@@ -11,6 +11,7 @@ use frames::{
 use types::{
     disk::{Row, RowKey, Table},
     id::{ClientId, OperationId, StoreId},
+    raft::Preset,
     scheduler::OperatorRequest,
     settings::Settings,
     store::{Command, CommandResult},
@@ -21,19 +22,24 @@ use types::{
 use super::{
     clients::Client,
     failure::{Failure, LineResult},
+    faults::PendingChange,
 };
 use crate::{Line, Run, condition::is_leading};
 
-/// Minimum duration of a step, in virtual milliseconds.
-const MIN_STEP_MS: u64 = 2_000;
-/// Default timeout, in virtual milliseconds.
+/// Minimum duration of a step, in virtual milliseconds, so that playback can stop in each one.
+const MIN_STEP_MS: u64 = 1;
+/// The limit on each of MIT's tests, in virtual milliseconds.
+const MIT_TEST_TIMEOUT_MS: u64 = 120_000;
+/// Time allowed for a change of TinyKV's peers or leader, in virtual milliseconds.
+pub(super) const ADMIN_TIMEOUT_MS: u64 = 5_000;
+/// Time allowed for a request or an agreement, in virtual milliseconds.
 pub(super) const TIMEOUT_MS: u64 = 10_000;
 /// Time allowed for an election, in virtual milliseconds.
 pub(super) const ELECTION_TIMEOUT_MS: u64 = 1_000;
 /// Time to wait for a proposal to commit before retrying it, in virtual milliseconds.
 const COMMIT_TIMEOUT_MS: u64 = 2_000;
 /// Default size of a generated value, in bytes.
-pub(super) const VALUE_BYTES: usize = 4;
+const VALUE_BYTES: usize = 4;
 /// Interval between checks for stopped stores, in virtual milliseconds.
 const POLL_INTERVAL_MS: u64 = 250;
 
@@ -49,6 +55,7 @@ pub(super) struct Runner {
     command_count: u64,
     pub(super) clients: Vec<Client>,
     pub(super) background_requests: Vec<BackgroundRequest>,
+    pub(super) pending_change: Option<PendingChange>,
     last_poll_at: VirtualTime,
     /// Total number of log entries in delivered messages.
     entries: u64,
@@ -61,6 +68,23 @@ pub(super) struct Runner {
 pub(super) struct BackgroundRequest {
     pub(super) client: ClientId,
     pub(super) operation: OperationId,
+}
+
+/// New commands that must be committed, as in the `one` function of MIT's tester.
+#[derive(Debug, Clone, Copy)]
+pub(super) struct Agreement {
+    /// The number of stores that must apply each command.
+    pub(super) stores: u64,
+    pub(super) commands: u64,
+    pub(super) value_bytes: usize,
+    /// Whether a command is submitted again after [`COMMIT_TIMEOUT_MS`].
+    pub(super) retries: bool,
+}
+
+impl Agreement {
+    pub(super) const fn on(stores: u64) -> Self {
+        Self { stores, commands: 1, value_bytes: VALUE_BYTES, retries: true }
+    }
 }
 
 /// How the size of a log is measured.
@@ -93,6 +117,7 @@ impl Runner {
             command_count: 0,
             clients: Vec::new(),
             background_requests: Vec::new(),
+            pending_change: None,
             last_poll_at: VirtualTime::ZERO,
             entries: 0,
             step: Counts::default(),
@@ -149,8 +174,8 @@ impl Runner {
         frame
     }
 
-    /// Ends the current step. Advances time until the step has lasted at least `MIN_STEP_MS`, so
-    /// that its effect is visible during playback.
+    /// Ends the current step. A longer pause would let the cluster settle, which the original tests
+    /// do not.
     pub(super) fn end_step(&mut self) -> LineResult {
         let elapsed_ms = self.step_counts().ms;
         self.sleep_ms(MIN_STEP_MS.saturating_sub(elapsed_ms))
@@ -172,6 +197,10 @@ impl Runner {
         *self.sim().conductor().settings()
     }
 
+    pub(super) fn is_tinykv(&mut self) -> bool {
+        self.settings().preset == Preset::TinyKv
+    }
+
     pub(super) fn stores(&mut self) -> Vec<StoreId> {
         (1..=self.settings().stores).map(StoreId::new).collect()
     }
@@ -189,6 +218,9 @@ impl Runner {
     pub(super) fn sleep_ms(&mut self, ms: u64) -> LineResult {
         self.sim().run_ms(ms);
         let now = self.now();
+        if !self.is_tinykv() && now.get() > MIT_TEST_TIMEOUT_MS * US_PER_MS {
+            return Err(Failure::Timeout { what: "the test".to_owned(), ms: MIT_TEST_TIMEOUT_MS });
+        }
         if now.since(self.last_poll_at) < POLL_INTERVAL_MS * US_PER_MS {
             return Ok(());
         }
@@ -201,16 +233,17 @@ impl Runner {
         Ok(())
     }
 
-    /// Advances time until `done` returns `true`, or fails after `TIMEOUT_MS`.
+    /// Advances time until `done` returns `true`, or fails after `ms`.
     pub(super) fn wait_until(
         &mut self,
         what: &str,
+        ms: u64,
         mut done: impl FnMut(&mut Self) -> LineResult<bool>,
     ) -> LineResult {
-        let end = self.deadline_in_ms(TIMEOUT_MS);
+        let end = self.deadline_in_ms(ms);
         while !done(self)? {
             if self.now() >= end {
-                return Err(Failure::Timeout(what.to_owned()));
+                return Err(Failure::Timeout { what: what.to_owned(), ms });
             }
             self.sleep_ms(10)?;
         }
@@ -298,6 +331,15 @@ impl Runner {
         Err(Failure::NoLeader)
     }
 
+    /// Fails unless all stores are in the same term.
+    pub(super) fn check_terms(&mut self) -> LineResult {
+        let stores = self.frame().stores;
+        match stores.windows(2).find(|pair| pair[0].term != pair[1].term) {
+            Some([one, other]) => Err(Failure::TermsDiffer { one: one.id, other: other.id }),
+            _ => Ok(()),
+        }
+    }
+
     /// Returns a connected store other than `leader`.
     pub(super) fn follower_of(&mut self, leader: StoreId) -> LineResult<StoreId> {
         self.stores()
@@ -353,53 +395,59 @@ impl Runner {
         }
     }
 
-    /// Generates a put command with a unique key and a value of length `bytes`. Returns the key and
-    /// the command.
-    fn generate_put(&mut self, bytes: usize) -> (Bytes, Command) {
+    /// Generates a put command with a unique key and a value of length `bytes`.
+    fn generate_put(&mut self, bytes: usize) -> Command {
         self.command_count += 1;
-        let key = Bytes::from(format!("c{:04}", self.command_count));
-        let value = "x".repeat(bytes);
-        (key.clone(), Command::put(key, value))
+        Command::put(format!("c{:04}", self.command_count), "x".repeat(bytes))
     }
 
-    /// Submits `count` put commands without waiting for responses. They are sent to the store
-    /// `via`, or to the leader if `via` is `None`.
-    pub(super) fn submit_commands(&mut self, count: u64, via: Option<StoreId>) -> LineResult {
-        let leader = self.latest_leader();
-        for _ in 0..count {
-            let (_, command) = self.generate_put(VALUE_BYTES);
-            self.submit(command, via.or(leader))?;
+    /// Submits `count` put commands to each of `stores`. Like MIT's `Start`, this waits for the
+    /// commands to arrive, but not for their results.
+    pub(super) fn submit_commands(&mut self, count: u64, stores: &[StoreId]) -> LineResult {
+        if stores.is_empty() {
+            return Ok(());
         }
-        Ok(())
-    }
-
-    /// Submits a new command to the current leader, retrying until `expected` stores have applied
-    /// it.
-    pub(super) fn replicate_new_command(&mut self, expected: u64, bytes: usize) -> LineResult {
-        let end = self.deadline_in_ms(TIMEOUT_MS);
-        let (key, command) = self.generate_put(bytes);
-        while self.now() < end {
-            let Some(leader) = self.latest_leader() else {
-                self.sleep_ms(50)?;
-                continue;
-            };
-            let operation = self.submit(command.clone(), Some(leader))?;
-            let retry_at = self.deadline_in_ms(COMMIT_TIMEOUT_MS);
-            while self.now() < retry_at {
-                self.sleep_ms(10)?;
-                if self.count_replicas_with_key(&key) >= expected {
-                    return Ok(());
-                }
-                let state = self.operation_outcome(cluster::UI_CLIENT, operation);
-                if matches!(
-                    state,
-                    Some(OperationState::Failed { .. } | OperationState::NeverSent { .. })
-                ) {
-                    break;
-                }
+        for &store in stores {
+            for _ in 0..count {
+                let command = self.generate_put(VALUE_BYTES);
+                self.submit(command, Some(store))?;
             }
         }
-        Err(Failure::NoAgreement(expected))
+        let latency_ms = self.settings().latency_ms_min;
+        self.sleep_ms(latency_ms)
+    }
+
+    /// Submits new commands to a connected leader, which may be a deposed one, and waits until
+    /// enough stores have applied them.
+    pub(super) fn reach_agreement(&mut self, agreement: Agreement) -> LineResult {
+        let end = self.deadline_in_ms(TIMEOUT_MS);
+        let mut pending: Vec<Command> =
+            (0..agreement.commands).map(|_| self.generate_put(agreement.value_bytes)).collect();
+        while self.now() < end {
+            let leaders = self.leaders();
+            if leaders.is_empty() {
+                self.sleep_ms(50)?;
+                continue;
+            }
+            let leader = leaders[self.rng.below(leaders.len() as u64) as usize].id;
+            for command in &pending {
+                self.submit(command.clone(), Some(leader))?;
+            }
+            let retry_at = self.deadline_in_ms(COMMIT_TIMEOUT_MS);
+            while self.now() < retry_at {
+                self.sleep_ms(20)?;
+                let peers: Vec<_> =
+                    self.stores().into_iter().flat_map(|id| self.peers(id)).collect();
+                pending.retain(|command| count_with_key(&peers, command.key()) < agreement.stores);
+                if pending.is_empty() {
+                    return Ok(());
+                }
+            }
+            if !agreement.retries {
+                break;
+            }
+        }
+        Err(Failure::NoAgreement(agreement.stores))
     }
 
     // Inspecting the state of stores.
@@ -419,9 +467,22 @@ impl Runner {
             .map(|(_, _, value)| value)
     }
 
-    fn count_replicas_with_key(&mut self, key: &[u8]) -> u64 {
-        self.stores().into_iter().filter(|id| self.value_on_store(*id, key).is_some()).count()
-            as u64
+    /// Checks that there are two adjacent regions, with `left` in the first and `right` in the
+    /// second.
+    pub(super) fn check_split(&mut self, left: &str, right: &str) -> LineResult {
+        let regions = self.frame().regions;
+        let find = |key: &str| {
+            regions.iter().map(|known| &known.region).find(|region| region.contains(key.as_bytes()))
+        };
+        if let (Some(first), Some(second)) = (find(left), find(right))
+            && first.id != second.id
+            && first.start.is_empty()
+            && first.end == second.start
+            && second.end.is_empty()
+        {
+            return Ok(());
+        }
+        Err(Failure::NotSplit { left: left.to_owned(), right: right.to_owned() })
     }
 
     /// Returns the rows on the store's disk.
@@ -449,6 +510,19 @@ impl Runner {
                 if size > max {
                     return Err(Failure::LogTooLarge { store, size, unit });
                 }
+            }
+        }
+        Ok(())
+    }
+
+    /// Checks that no log was compacted, unless logs have a size limit.
+    pub(super) fn check_snapshots_enabled(&mut self) -> LineResult {
+        if self.settings().max_raft_state_bytes > 0 {
+            return Ok(());
+        }
+        for store in self.stores() {
+            if self.peers(store).iter().any(|peer| peer.truncated.index.get() > 0) {
+                return Err(Failure::UnexpectedSnapshot(store));
             }
         }
         Ok(())
@@ -485,7 +559,7 @@ impl Runner {
     pub(super) fn add_peer(&mut self, store: StoreId) -> LineResult {
         let region = self.frame().region.id;
         let mut sent_at = None;
-        self.wait_until(&format!("a peer on {store}"), |runner| {
+        self.wait_until(&format!("a peer on {store}"), ADMIN_TIMEOUT_MS, |runner| {
             let now = runner.now();
             let is_due = sent_at.is_none_or(|sent_at| now.since(sent_at) >= 1_000 * US_PER_MS);
             if is_due && !runner.has_peer_on(store) {
@@ -524,7 +598,7 @@ impl Runner {
         is_done: impl Fn(&mut Self, Option<StoreId>) -> bool,
     ) -> LineResult {
         let mut sent_at = None;
-        self.wait_until(what, |runner| {
+        self.wait_until(what, ADMIN_TIMEOUT_MS, |runner| {
             let leader = runner.latest_leader();
             if is_done(runner, leader) {
                 return Ok(true);
@@ -539,4 +613,8 @@ impl Runner {
             Ok(false)
         })
     }
+}
+
+fn count_with_key(peers: &[PeerView], key: &Bytes) -> u64 {
+    peers.iter().filter(|peer| peer.data.iter().any(|(_, held, _)| held == key)).count() as u64
 }
