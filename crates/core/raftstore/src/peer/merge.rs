@@ -22,7 +22,7 @@ use crate::{apply, data::Data, rows::PeerState, sessions::Sessions};
 const CHECK_ELECTION_TIMEOUTS: u64 = ClockRate::MAX_DRIFT_FACTOR;
 
 /// The maximum size of the log tail in a merge entry, in bytes.
-const MAX_TAIL_BYTES: usize = 256 << 10;
+pub const MAX_MERGE_TAIL_BYTES: usize = 256 << 10;
 
 /// The state of a peer as the source of a merge.
 #[derive(Debug, Clone, Default, Serialize)]
@@ -201,7 +201,7 @@ impl Peer {
         }
         let tail = || log.entries(base.next(), log.last_index());
         let bytes: usize = tail().map(|entry| entry.data.len()).sum();
-        if base < log.truncated().index || bytes > MAX_TAIL_BYTES {
+        if base < log.truncated().index || bytes > MAX_MERGE_TAIL_BYTES {
             return Err(AdminError::PeerDown(slowest));
         }
         let merge = Merge {

@@ -7,6 +7,7 @@ use cluster::{
 };
 use faults::{FaultKind, FaultTiming, max_lost_stores, random_script, shrink::Step};
 use frames::action::Action;
+use raftstore::MAX_MERGE_TAIL_BYTES;
 use strum::VariantArray;
 use types::{
     id::{MAX_SAFE, StoreId},
@@ -41,8 +42,8 @@ pub(crate) struct Plan {
     pub(super) message_faults: Vec<FaultKind>,
     /// The commands that the operator chooses from.
     pub(super) region_commands: Vec<RegionCommand>,
-    /// The size of the largest value that the script writes, or zero.
-    pub(super) large_value_bytes: u64,
+    /// The size of the largest value or merge that a log entry can hold.
+    pub(super) largest_entry_bytes: u64,
     /// The stores whose disks are corrupted or wiped.
     pub(super) lost_disks: Vec<StoreId>,
     /// The stores that are healed at the end: at least a quorum.
@@ -98,7 +99,10 @@ impl Plan {
         }
         let region_commands = random_region_commands(seed, profile, &mut rng);
         let mut script = random_script(seed, &settings, until, &kinds, timing);
-        let large_value_bytes = add_large_writes(&settings, &mut script, &mut rng);
+        let mut largest_entry_bytes = add_large_writes(&settings, &mut script, &mut rng);
+        if has_many_regions {
+            largest_entry_bytes = largest_entry_bytes.max(MAX_MERGE_TAIL_BYTES as u64);
+        }
         let lost_disks = lost_disks(script.iter().map(|(_, script_step)| script_step));
         let (core, mut lasting_fault) = choose_stores_to_heal(&settings, &lost_disks, &mut rng);
         if !has_many_regions && rng.chance(500) {
@@ -115,7 +119,7 @@ impl Plan {
             until,
             message_faults,
             region_commands,
-            large_value_bytes,
+            largest_entry_bytes,
             lost_disks,
             core,
             lasting_fault,

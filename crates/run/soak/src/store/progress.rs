@@ -25,7 +25,7 @@ impl SoakRun {
                     in_flight_appends: limits.in_flight_appends as u64,
                     in_flight_bytes: limits.in_flight_bytes as u64,
                     // A single entry is sent even if it exceeds the limit.
-                    append_bytes: limits.append_bytes as u64 + self.plan.large_value_bytes,
+                    append_bytes: limits.append_bytes as u64 + self.plan.largest_entry_bytes,
                 },
                 seen: &seen,
             };
