@@ -1,5 +1,5 @@
-//! The frame rate and the CPU usage of moving messages, compared with the floor in
-//! `animation-floor.js`.
+//! The frame rate and the CPU usage of the untouched first screen and of writes, compared with the
+//! floor in `animation-floor.js`.
 
 use std::time::Duration;
 
@@ -10,7 +10,7 @@ use tokio::time::sleep;
 
 use crate::{
     Measurement,
-    page::{GET_FRAME_COUNT, START_FRAME_COUNTER, cpu_percent, start_chromium},
+    page::{cpu_percent, start_chromium},
     save_measurements,
 };
 
@@ -21,6 +21,22 @@ const WINDOW: Duration = Duration::from_secs(15);
 
 const FLOOR_PAGE: &str = "<!doctype html><canvas></canvas><script src=floor.js></script>";
 
+/// Script that counts the pictures on any canvas, each of which starts by clearing it.
+const COUNT_PICTURES: &str = "
+    const context = CanvasRenderingContext2D.prototype;
+    const clear = context.clearRect;
+    window.pictures = 0;
+    context.clearRect = function (...area) {
+        window.pictures += 1;
+        clear.apply(this, area);
+    };";
+
+/// Script that clicks *Write* so often that a write is always under way.
+const KEEP_WRITING: &str = "
+    const write = () => document.querySelector('[data-testid=do-write]').click();
+    write();
+    setInterval(write, 2000);";
+
 struct Sample {
     frames_per_second: f64,
     /// CPU usage of all browser processes, in percent of one core.
@@ -28,20 +44,28 @@ struct Sample {
 }
 
 impl Sample {
-    async fn take(page: &Page) -> Result<Self> {
+    /// Opens `page`, and measures it from the moment that `script` has run.
+    async fn take(page: &Page, script: &str) -> Result<Self> {
         page.session.driver.goto(page.url.as_str()).await?;
         sleep(WARM_UP).await;
+        page.eval::<Value>(&format!("{COUNT_PICTURES}{script}"), &[]).await?;
         let cpu = page.session.cpu_usage(WINDOW).await;
-        // Count frames afterward, because the counter would make an idle page draw.
-        page.eval_async::<Value>(START_FRAME_COUNTER, &[]).await?;
-        sleep(WINDOW).await;
-        let frames: f64 = page.eval(GET_FRAME_COUNT, &[]).await?;
-        Ok(Self { frames_per_second: frames / WINDOW.as_secs_f64(), cpu })
+        let pictures: f64 = page.eval("return window.pictures", &[]).await?;
+        Ok(Self { frames_per_second: pictures / WINDOW.as_secs_f64(), cpu })
+    }
+
+    fn measurements(&self, name: &str, floor: &Self) -> [Measurement; 2] {
+        let unit = "per second, more is better";
+        [
+            Measurement::new(&format!("{name}, frames"), self.frames_per_second, unit)
+                .with_reference(floor.frames_per_second),
+            cpu_percent(&format!("{name}, CPU"), self.cpu).with_reference(floor.cpu),
+        ]
     }
 }
 
 #[tokio::test]
-async fn measure_moving_messages() -> Result<()> {
+async fn measure_first_screen_and_writes() -> Result<()> {
     run_exclusive(|fixture| async move {
         let browser = start_chromium(&fixture).await?;
         let files =
@@ -50,14 +74,13 @@ async fn measure_moving_messages() -> Result<()> {
         browser.server.reconfigure(Hosting { pages: pages.into(), ..Hosting::default() });
 
         let open = |path| Page::new(browser.session.clone(), &browser.server.url(path));
-        let floor = Sample::take(&open("/floor.html")).await?;
-        let page = Sample::take(&open("/")).await?;
-        let unit = "per second, more is better";
-        let figures = [
-            Measurement::new("moving messages, frames", page.frames_per_second, unit)
-                .with_reference(floor.frames_per_second),
-            cpu_percent("moving messages, CPU", page.cpu).with_reference(floor.cpu),
-        ];
+        let floor = Sample::take(&open("/floor.html"), "").await?;
+        let idle = Sample::take(&open("/"), "").await?;
+        let writing = Sample::take(&open("/"), KEEP_WRITING).await?;
+        let figures: Vec<_> = [("first screen", idle), ("writing", writing)]
+            .iter()
+            .flat_map(|(name, sample)| sample.measurements(name, &floor))
+            .collect();
         save_measurements(&fixture, "-animation", &figures)
     })
     .await

@@ -30,7 +30,7 @@ const GOALS: &[(&str, f64)] = &[
     ("cluster open", 700.0),
     ("leader seen", 1_400.0),
     ("restart of a crashed store", 100.0),
-    ("moving messages, frames", 50.0),
+    ("writing, frames", 50.0),
     ("CPU, paused", 3.0),
     ("CPU, hidden", 3.0),
     ("frames", 30.0),
@@ -59,8 +59,12 @@ const GOALS: &[(&str, f64)] = &[
 ];
 
 /// The targets that are multiples of the floor.
-const RELATIVE_GOALS: &[(&str, f64)] =
-    &[("moving messages, CPU", 2.0), ("200/s, CPU", 2.0), ("200/s to 1,000 keys, CPU", 2.0)];
+const RELATIVE_GOALS: &[(&str, f64)] = &[
+    ("first screen, CPU", 1.3),
+    ("writing, CPU", 2.0),
+    ("200/s, CPU", 2.0),
+    ("200/s to 1,000 keys, CPU", 2.0),
+];
 
 /// The most that a first visit may download, in KB of gzip. This is not a budget to optimize for:
 /// it only catches accidents, such as a release that contains debug information.

@@ -250,6 +250,14 @@ impl Motion {
         self.playhead.is_playing(real_ms) || self.losses.values().any(is_traveling)
     }
 
+    /// Whether only timers and faint dots move, which need few frames per second. This changes
+    /// before a message appears, because the playhead lags behind the newest frame.
+    #[must_use]
+    pub fn is_routine(&self) -> bool {
+        let is_routine = |flight: &Flight| flight.glyph.is_faint() || flight.message.held.is_some();
+        self.actor_messages.is_empty() && self.dots.values().all(is_routine)
+    }
+
     /// Advances to `real_ms`, and returns what to draw.
     pub fn picture(&mut self, real_ms: f64, around: Surroundings) -> Picture {
         let Surroundings { layout, annotations, .. } = around;
@@ -338,7 +346,7 @@ impl Loss {
 
 #[cfg(test)]
 mod tests {
-    use frames::{Frame, LossReason, LostMessage};
+    use frames::{Frame, LossReason, LostMessage, Significance};
     use types::raft::MessageKind;
 
     use super::*;
@@ -372,6 +380,25 @@ mod tests {
         assert!(start.x < middle.x && middle.x < end.x);
         assert_eq!(end, later);
         assert!(motion.is_animating(150.0) && !motion.is_animating(400.0));
+    }
+
+    #[test]
+    fn only_routine_heartbeats_are_routine() {
+        for (significance, is_routine) in
+            [(Significance::Routine, true), (Significance::Deposing, false)]
+        {
+            let mut frame = with_message(1_000);
+            frame.messages[0].significance = significance;
+            let mut motion = Motion::default();
+            push(&mut motion, &frame, 20, 0.0);
+            assert_eq!(motion.is_routine(), is_routine);
+
+            let arrived = Frame { arrived: frame.messages, ..crate::fixtures::frame(11_000) };
+            push(&mut motion, &arrived, 20, 100.0);
+            assert_eq!(motion.is_routine(), is_routine, "the dot is still on its way");
+            picture(&mut motion, 400.0);
+            assert!(motion.is_routine());
+        }
     }
 
     #[test]

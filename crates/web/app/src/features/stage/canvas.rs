@@ -1,5 +1,5 @@
-//! The one component that draws outside of Yew: messages and election timers move at the display's
-//! refresh rate, while frames arrive only about ten times per second.
+//! The one component that draws outside of Yew: messages move at the display's refresh rate, while
+//! frames arrive only about ten times per second.
 
 use std::{
     cell::{Cell, RefCell},
@@ -15,6 +15,7 @@ use app_logic::{
 };
 use gloo_events::EventListener;
 use gloo_render::{AnimationFrame, request_animation_frame};
+use gloo_timers::callback::Timeout;
 use ui::{browser::now_ms, hooks::Translator};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlCanvasElement};
@@ -24,6 +25,10 @@ use super::{painter::Painter, partition_line::pointer_position};
 use crate::hooks::{
     use_media_query, use_pixel_ratio, use_reduced_motion, use_selector, use_translation,
 };
+
+/// The time between two pictures that have only heartbeats and timers. Without a GPU, each picture
+/// is expensive however little it shows, and an idle cluster stays open for hours.
+const ROUTINE_INTERVAL_MS: u32 = 50;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct MotionCanvasProps {
@@ -60,7 +65,7 @@ pub(super) fn MotionCanvas(props: &MotionCanvasProps) -> Html {
         let inputs = (props.traffic.clone(), props.annotations.clone());
         use_effect_with(inputs, move |(traffic, annotations)| {
             animation.borrow_mut().push(traffic, annotations, is_reduced);
-            if animation.borrow().next_frame.is_none() {
+            if animation.borrow().next_draw.is_none() {
                 draw(&animation);
             }
         });
@@ -108,7 +113,13 @@ struct Animation {
     painter: Option<Painter>,
     picture: Picture,
     is_running: bool,
-    next_frame: Option<AnimationFrame>,
+    next_draw: Option<ScheduledDraw>,
+}
+
+/// Dropping it cancels the drawing.
+enum ScheduledDraw {
+    NextRefresh { _handle: AnimationFrame },
+    Later { _handle: Timeout },
 }
 
 impl Animation {
@@ -120,7 +131,7 @@ impl Animation {
             painter: None,
             picture: Picture::default(),
             is_running: false,
-            next_frame: None,
+            next_draw: None,
         }
     }
 
@@ -155,11 +166,16 @@ fn draw(shared: &Rc<RefCell<Animation>>) {
 
     // The weak reference ends the loop when the component is unmounted.
     let weak = Rc::downgrade(shared);
-    animation.next_frame = animation.motion.is_animating(real_ms).then(|| {
-        request_animation_frame(move |_| {
-            if let Some(shared) = weak.upgrade() {
-                draw(&shared);
-            }
-        })
-    });
+    let draw_again = move || {
+        if let Some(shared) = weak.upgrade() {
+            draw(&shared);
+        }
+    };
+    animation.next_draw = if !animation.motion.is_animating(real_ms) {
+        None
+    } else if animation.motion.is_routine() {
+        Some(ScheduledDraw::Later { _handle: Timeout::new(ROUTINE_INTERVAL_MS, draw_again) })
+    } else {
+        Some(ScheduledDraw::NextRefresh { _handle: request_animation_frame(move |_| draw_again()) })
+    };
 }
