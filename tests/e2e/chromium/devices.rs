@@ -15,7 +15,7 @@ async fn open_page(fixture: &Fixture) -> Result<Page> {
 }
 
 #[tokio::test]
-async fn scrubber_is_visible_in_forced_colors() -> Result<()> {
+async fn scrubber_and_selected_tab_are_visible_in_forced_colors() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = open_page(&fixture).await?;
         let media = json!({ "features": [{ "name": "forced-colors", "value": "active" }] });
@@ -24,6 +24,10 @@ async fn scrubber_is_visible_in_forced_colors() -> Result<()> {
             (selector) => getComputedStyle(document.querySelector(selector)).backgroundColor)";
         let [background, thumb]: [String; 2] = page.eval(script, &[]).await?;
         ensure!(thumb != background, "the thumb has the page's color, {background}");
+        let script = "return ['true', 'false'].map((state) => getComputedStyle(
+            document.querySelector(`[role=tab][aria-selected=${state}]`)).outlineStyle)";
+        let outlines: [String; 2] = page.eval(script, &[]).await?;
+        ensure!(outlines == ["solid", "none"], "the selected tab is not marked: {outlines:?}");
         Ok(())
     })
     .await
@@ -49,6 +53,26 @@ async fn canvas_follows_pixel_ratio() -> Result<()> {
                 Ok((page.eval::<u32>(script, &[]).await? == ratio).then_some(()))
             })
             .await?;
+        }
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
+async fn canvas_follows_theme() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = open_page(&fixture).await?;
+        // While time is paused, the canvas has last drawn with the color of the current term.
+        let script = "const canvas = document.querySelector('canvas');
+            const store = getComputedStyle(document.querySelector('[data-role=leader]'));
+            const expected = store.getPropertyValue('--term-line').trim();
+            return [canvas.getContext('2d').strokeStyle, expected]";
+        page.click(&by("settings-open")).await?;
+        for theme in ["light", "dark"] {
+            page.click(&by(&format!("theme-{theme}"))).await?;
+            let [drawn, expected]: [String; 2] = page.eval(script, &[]).await?;
+            ensure!(drawn == expected, "the {theme} theme has {expected}, but the canvas {drawn}");
         }
         Ok(())
     })

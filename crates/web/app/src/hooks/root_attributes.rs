@@ -11,7 +11,9 @@ use crate::route::Route;
 #[hook]
 pub fn use_root_attributes() {
     let attributes = use_selector(attributes);
-    use_effect_with(attributes, |attributes| {
+    // An effect would run after those of the children, and the stage's canvas reads the theme's
+    // colors in one.
+    use_memo(attributes, |attributes| {
         for (name, value) in attributes.iter() {
             browser::set_root_attribute(name, value);
         }
