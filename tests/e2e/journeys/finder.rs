@@ -23,6 +23,7 @@ async fn finder_loads_on_demand_and_plays_bug_demo() -> Result<()> {
         page.click(&by("tab-checks")).await?;
         let card = by("verdict").with("kind", "invariant");
         page.find(&card).await?;
+        page.click(&by("verdict-show")).await?;
         page.wait_for_data(&by("check-invariants"), "state", "broken").await?;
         // With the bug disabled, the same run violates no invariant.
         page.click(&by("bug-switch")).await?;

@@ -24,9 +24,9 @@
 //! Facts are the Raft core's reports about its own state. R6 (committed on quorum) and R12 (persist
 //! before promise) do not trust them and rely only on messages and disk writes.
 //!
-//! R1 to R15 are checked on every observation, and R17 by [`Checker::check_converged`]. R16 covers
-//! the client history and is checked elsewhere. The multi-region invariants M1 to M11 and M13 to
-//! M15 are also checked on every observation, and M12 by [`Checker::check_regions_converged`].
+//! R17 is checked by [`Checker::check_converged`], and M12 by [`Checker::check_regions_converged`].
+//! R16 covers the client history and is checked elsewhere. All other invariants are checked on
+//! every observation.
 //! `docs/internals/checking.md` lists all invariants.
 
 #![deny(clippy::float_arithmetic)]

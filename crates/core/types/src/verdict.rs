@@ -28,7 +28,7 @@ impl fmt::Display for Moment {
     }
 }
 
-/// The checked invariants. R1 to R17 apply to a single Raft group, and M1 to M15 to multi-region
+/// The checked invariants. R1 to R19 apply to a single Raft group, and M1 to M15 to multi-region
 /// clusters.
 #[derive(
     Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, VariantArray,
@@ -77,6 +77,12 @@ pub enum Invariant {
     /// R17: once all faults end, a group converges on one leader and identical logs, and accepts
     /// writes.
     Liveness,
+    /// R18: a leader has the votes of a quorum. During joint consensus this means a majority of the
+    /// old and of the new voters (paper, sections 5.2 and 6).
+    ElectedByQuorum,
+    /// R19: peers that have applied the same entries have the same membership, also after a restart
+    /// or a snapshot.
+    MembershipAgreement,
     /// M2: regions on the same store do not overlap.
     DisjointRanges,
     /// M4: a region's epoch never decreases, and replicas with the same epoch agree on the region's
@@ -181,6 +187,8 @@ impl Invariant {
             Self::Progress => "progress",
             Self::Linearizable => "linearizable history",
             Self::Liveness => "liveness",
+            Self::ElectedByQuorum => "elected by quorum",
+            Self::MembershipAgreement => "membership agreement",
             Self::DisjointRanges => "disjoint ranges",
             Self::EpochConsistency => "epoch consistency",
             Self::SplitCoverage => "split coverage",
@@ -477,7 +485,7 @@ mod tests {
         let single_group =
             Invariant::ALL.into_iter().filter(|invariant| invariant.label_prefix() == 'R');
         let numbers: Vec<u8> = single_group.map(Invariant::number).collect();
-        assert_eq!(numbers, (1..=17).collect::<Vec<u8>>());
+        assert_eq!(numbers, (1..=19).collect::<Vec<u8>>());
         let multi_region =
             Invariant::ALL.into_iter().filter(|invariant| invariant.label_prefix() == 'M');
         let mut numbers: Vec<u8> = multi_region.map(Invariant::number).collect();

@@ -278,8 +278,6 @@ pub enum FileProblem {
     SolutionWithoutUntil,
     #[error("every stage needs a `script`, except for the first, which shows the end of `before`")]
     StageScript,
-    #[error("only one stage can have `start`")]
-    SeveralStarts,
     #[error("{test}: unknown fault {fault:?}; define it in `rounds.faults`")]
     UnknownFault { test: String, fault: String },
     #[error("{test}: specify either `clients`, or `checks` and `steps`")]
@@ -419,8 +417,6 @@ impl Scenario {
             Err(FileProblem::LessonWithStages)
         } else if !first.script.is_empty() || later.iter().any(|stage| stage.script.is_empty()) {
             Err(FileProblem::StageScript)
-        } else if self.stages.iter().filter(|stage| stage.start).count() > 1 {
-            Err(FileProblem::SeveralStarts)
         } else {
             Ok(())
         }

@@ -64,7 +64,7 @@ pub enum RunError {
 pub struct StagedRun {
     pub recording: Recording,
     pub stages: FigureStages,
-    /// The position of the stage at which the player opens.
+    /// The position of the first stage.
     pub start: Goal,
     /// The first invariant violation.
     pub violation: Option<Violation>,
@@ -182,7 +182,7 @@ impl Run {
         ensure_first_stage(&mut all, None);
         let mut stages = FigureStages::new(scenario.title.clone(), all);
         stages.times = frames.iter().map(|frame| frame.now).collect();
-        let Frame { event, now, .. } = frames[stages.first];
+        let Frame { event, now, .. } = frames[0];
         let start = Goal::Event { event, now: Some(now) };
         let violation = self.sim.conductor().violation().cloned();
         let history = self.frame().checks.history;

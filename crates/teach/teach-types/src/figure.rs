@@ -26,9 +26,6 @@ pub struct FigureStage<Line = String> {
     pub store: Option<StoreId>,
     /// The panel to open.
     pub panel: Option<Panel>,
-    /// Whether the player opens at this stage.
-    #[serde(default)]
-    pub start: bool,
     /// Leads from the previous stage to this one. Empty for the first stage, which shows the end of
     /// the scenario's `before` script.
     #[serde(default = "Vec::new")]
@@ -63,16 +60,13 @@ pub struct FigureStages {
     pub all: Vec<FigureStage>,
     /// Strictly increasing.
     pub times: Vec<VirtualTime>,
-    /// The index of the stage at which the player opens.
-    pub first: usize,
 }
 
 impl FigureStages {
     /// The stages of a run that has not reached any of them yet.
     #[must_use]
-    pub fn new(title: Option<Text>, all: Vec<FigureStage>) -> Self {
-        let first = all.iter().position(|stage| stage.start).unwrap_or(0);
-        Self { title, all, times: Vec::new(), first }
+    pub const fn new(title: Option<Text>, all: Vec<FigureStage>) -> Self {
+        Self { title, all, times: Vec::new() }
     }
 }
 
@@ -85,7 +79,6 @@ impl<Line> FigureStage<Line> {
             caption_without_bug: self.caption_without_bug.clone(),
             store: self.store,
             panel: self.panel,
-            start: self.start,
             script: self.script.iter().map(convert).collect(),
         }
     }
@@ -107,7 +100,6 @@ pub fn ensure_first_stage<Line>(stages: &mut Vec<FigureStage<Line>>, caption: Op
             caption_without_bug: None,
             store: None,
             panel: None,
-            start: false,
             script: Vec::new(),
         });
     }

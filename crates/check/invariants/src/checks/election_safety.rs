@@ -1,5 +1,5 @@
 //! R1, election safety: at most one leader is elected per term over the whole run (paper, section
-//! 5.2), and every leader is elected by a quorum.
+//! 5.2). R18: every leader is elected by a quorum.
 
 use types::raft::{LogIndex, Term};
 use types::{id::StoreId, sorted::SortedMap};
@@ -68,7 +68,7 @@ pub(crate) fn check_vote_quorum(replica: &Replica, term: Term) -> CheckResult {
         }
         None => "its membership was never reported".to_owned(),
     };
-    Err(failure(Invariant::ElectionSafety, term, LogIndex::ZERO, message))
+    Err(failure(Invariant::ElectedByQuorum, term, LogIndex::ZERO, message))
 }
 
 #[cfg(test)]
@@ -130,7 +130,7 @@ mod tests {
         cluster.grant_vote(3, 1, 2);
         assert_eq!(
             expect_violation(cluster.clone().report_role(1, Role::Leader, 2)),
-            Invariant::ElectionSafety
+            Invariant::ElectedByQuorum
         );
         cluster.grant_vote(4, 1, 2);
         cluster.become_leader(1, 2);
@@ -143,7 +143,7 @@ mod tests {
         cluster.grant_vote(2, 1, 1);
         assert_eq!(
             expect_violation(cluster.report_role(1, Role::Leader, 1)),
-            Invariant::ElectionSafety
+            Invariant::ElectedByQuorum
         );
         let mut cluster = TestCluster::settled();
         cluster.start(4).expect("an empty peer is always valid");
@@ -154,7 +154,7 @@ mod tests {
         cluster.grant_vote(4, 1, 2);
         assert_eq!(
             expect_violation(cluster.report_role(1, Role::Leader, 2)),
-            Invariant::ElectionSafety
+            Invariant::ElectedByQuorum
         );
     }
 }

@@ -4,18 +4,23 @@ use app_logic::{
     Msg, Overlay, Page,
     features::{
         bugs::{BugMsg, offers_demo, open_demo},
+        caption::Caption,
         challenges::challenge_url,
-        checks::{Report, Severity, Status},
+        checks::{Report, Severity, Status, ViolationView},
         inspector::InspectorMsg,
         playback::PlayerMsg,
     },
     run::setup::Setup,
     text::injected_bugs::CHAPTERS,
 };
+use protocol::BUG_DEMOS;
 use scenario::{Line, Scenario};
 use types::id::StoreId;
 
-use super::browser::Browser;
+use super::{
+    browser::Browser,
+    transcript::{ENGLISH, assert_golden, describe},
+};
 
 fn inject(browser: &mut Browser, bug: &str) {
     browser.send(Msg::Open(Overlay::StoreMenu(StoreId::new(1))));
@@ -30,15 +35,17 @@ fn go_to_last_stage(browser: &mut Browser) {
     }
 }
 
+fn severity(page: &Page) -> Option<Severity> {
+    Some(Status::new(page)?.severity)
+}
+
 /// Whether the page reports a violation. A bug that only stops a store or its progress violates no
 /// invariant, so there the page must display what the demo's last stage waits for.
 fn shows_failure(page: &Page, bug: &str) -> bool {
     let path = format!("../../../www/scenarios/bugs/{bug}.toml");
     let text = std::fs::read_to_string(&path).expect("the bug has a demo");
     if text.contains("violated(") {
-        // The status covers the whole run, also before the violation is displayed.
-        let severity = Status::new(page).map(|status| status.severity);
-        return severity == Some(Severity::Violation) && page.session.visible_violation().is_some();
+        return severity(page) == Some(Severity::Violation);
     }
     let demo = Scenario::read(bug, &text).expect("the demo is valid");
     let frame = page.session.frame().expect("the demo is open");
@@ -61,7 +68,9 @@ fn every_bug_in_the_menu_fails_its_demo_and_correct_raft_passes() {
         browser.send(Msg::Open(Overlay::StoreMenu(StoreId::new(1))));
         browser.send(open_demo(bug));
         assert!(browser.page.overlay.is_none(), "{bug}: the menu covers the demo");
-        assert!(browser.page.session.visible_violation().is_none(), "{bug} opens too late");
+        let position = browser.page.session.waypoint_position();
+        assert_eq!(position.and_then(|position| position.current), Some(0), "{bug}");
+        assert_ne!(severity(&browser.page), Some(Severity::Violation), "{bug}");
         go_to_last_stage(&mut browser);
         assert!(shows_failure(&browser.page, bug), "{bug} does not fail");
 
@@ -73,6 +82,30 @@ fn every_bug_in_the_menu_fails_its_demo_and_correct_raft_passes() {
         browser.send(PlayerMsg::GoHome);
         assert!(Report::new(&browser.page).bugs.contains(bug), "{bug}: the cluster has changed");
     }
+}
+
+/// The last caption of each demo, beside what the page shows and the rule that it calls broken.
+#[test]
+fn demo_transcripts() {
+    let mut home = Browser::open(Setup::default());
+    home.wait_ms(200);
+    let mut sections = Vec::new();
+    for bug in BUG_DEMOS {
+        let mut browser = home.fork();
+        browser.send(open_demo(bug));
+        go_to_last_stage(&mut browser);
+        let Caption { title, details, .. } = Caption::narrate(&browser.page);
+        let mut lines = vec![format!("# {bug}")];
+        lines.extend([title].iter().chain(&details).map(|text| ENGLISH.translate(text)));
+        lines.push(describe(&browser.page).trim_end().to_owned());
+        if let Some(violation) = ViolationView::new(&browser.page) {
+            let rule = ENGLISH.attribute(violation.name.as_str(), "rule").expect(bug);
+            lines.push(format!("    cause   {}", ENGLISH.translate(&violation.summary)));
+            lines.push(format!("    rule    {rule}"));
+        }
+        sections.push(lines.join("\n") + "\n");
+    }
+    assert_golden("demos", &sections.join("\n"));
 }
 
 #[test]

@@ -1,7 +1,7 @@
 //! Writes down what the page displays, so that a reviewer can read an author's text beside it.
 //!
 //! An entry reads `index@term command`. It is in parentheses unless its store knows that it is
-//! committed, as the page draws it dashed.
+//! committed, as the page draws it dashed. A value ends in `!` if the page marks it as differing.
 
 use std::{io::Write, sync::LazyLock};
 
@@ -155,7 +155,8 @@ fn data(view: &DataView) -> Vec<String> {
             Contents::Note(note) => vec![ENGLISH.translate(note)],
             Contents::Cells(cells) => std::iter::zip(&view.columns, cells)
                 .map(|(column, cell)| {
-                    format!("{}={}", column.key, cell.value.as_deref().unwrap_or("-"))
+                    let mark = if cell.differs { "!" } else { "" };
+                    format!("{}={}{mark}", column.key, cell.value.as_deref().unwrap_or("-"))
                 })
                 .collect(),
         };

@@ -3,7 +3,7 @@
 use app_logic::{
     Event, Model, Preferences,
     features::{
-        checks::{Report, Status, ViolationView},
+        checks::{Report, Severity, Status, ViolationView},
         embed::Figure,
         playback::PlayerMsg,
         share::{FigureForm, ShareMsg, SharedMoment},
@@ -39,8 +39,9 @@ fn open(query: &str, fragment: &str) -> Browser {
 #[track_caller]
 fn assert_reported(browser: &Browser, case: &Case) {
     let page = &browser.page;
-    let status = Status::new(page).map(|status| ENGLISH.translate(&status.label));
-    assert!(status.as_ref().is_some_and(|label| label.starts_with("Violated")), "{status:?}");
+    let status = Status::new(page).expect("the run has been checked");
+    // The status describes the displayed moment, and the tab the whole run.
+    assert_eq!(status.severity == Severity::Violation, page.session.visible_violation().is_some());
     assert!(SidePanelView::new(page, false).tabs.contains(&Tab::Checks));
     assert!(ViolationView::new(page).is_some());
     assert_eq!(Report::new(page).witness.is_none(), case.is_linearizable);
@@ -102,6 +103,8 @@ fn embedded_figure_reports_to_reader_and_host() {
         browser.send(SidePanelMsg::Open(Tab::Checks));
         assert!(Figure::new(&browser.page).has_side_panel);
 
+        let is_violation = |message: &String| message.contains("\"broken\":\"");
+        assert!(!browser.host_messages.iter().any(is_violation), "it has not happened yet");
         browser.send(PlayerMsg::Next);
         let broken = format!("\"broken\":\"{}\"", case.broken);
         let messages = &browser.host_messages;

@@ -66,7 +66,8 @@ impl Members {
         self.count(counts).is_reached
     }
 
-    fn count(&self, counts: impl Fn(StoreId) -> bool) -> Quorum {
+    /// Counts the voters for which `counts` returns `true`.
+    pub fn count(&self, counts: impl Fn(StoreId) -> bool) -> Quorum {
         let incoming = self.joint.as_ref().map_or(&self.voters, |joint| &joint.new);
         let voters = Tally::new(incoming, &counts);
         let outgoing = self.joint.as_ref().map(|joint| Tally::new(&joint.old, &counts));

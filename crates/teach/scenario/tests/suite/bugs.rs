@@ -79,18 +79,17 @@ fn every_demo_replays_with_all_its_stages() {
             assert!(stages.title.is_some(), "{bug}");
             assert_eq!(stages.times.len(), stages.all.len(), "{bug}");
             assert!(stages.times.is_sorted_by(|earlier, later| earlier < later), "{bug}");
-            assert!(stages.first + 1 < stages.all.len(), "{bug} opens at its last stage");
             let effect = stages.all.last().expect("no stages");
             let correct_caption = effect.caption_without_bug.as_ref().expect(bug);
             assert_eq!(effect.caption != *correct_caption, has_bug, "{bug}");
             if let Some(violation) = violation {
                 assert!(has_bug, "{bug}: {violation}");
-                assert!(violation.moment.at > stages.times[stages.first], "{bug} opens too late");
+                assert!(violation.moment.at > stages.times[0], "{bug} opens too late");
             }
             let mut playback = replay(run.recording);
             playback.seek(run.start).expect("failed to seek");
             let frame = playback.frame(None).expect("invalid position");
-            assert_eq!(frame.now, stages.times[stages.first], "{bug}");
+            assert_eq!(frame.now, stages.times[0], "{bug}");
         }
     });
 }

@@ -153,7 +153,6 @@ fn file_without_stages_has_one_with_its_caption() {
 fn invalid_stages_are_rejected() {
     let first = "[[stages]]\ncaption = 'a'\n";
     for (text, expected) in [
-        (format!("{first}start = true\n{first}start = true\nscript = ['heal']"), "only one stage"),
         (format!("{first}store = 9"), "line 3: \"store = 9\": there is no S9"),
         (format!("{first}script = ['heal']\n").repeat(2), "line 1: every stage needs"),
         (format!("{first}{first}"), "line 1: every stage needs"),

@@ -32,7 +32,8 @@ pub fn slot(store: &StoreFrame, index: LogIndex) -> Slot {
     found.map_or(Slot::Missing, |entry| Slot::Entry(*entry))
 }
 
-fn term_at(store: &StoreFrame, index: LogIndex) -> Option<Term> {
+/// The term of the entry at `index`, if the frame has it.
+pub(crate) fn term_at(store: &StoreFrame, index: LogIndex) -> Option<Term> {
     match slot(store, index) {
         Slot::Entry(entry) => Some(entry.term),
         Slot::Compacted if index == store.truncated.index => Some(store.truncated.term),

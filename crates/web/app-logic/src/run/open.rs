@@ -63,7 +63,7 @@ impl Session {
         }
     }
 
-    /// Opens the player at the recording's moment of interest.
+    /// Opens the player at the recording's `first_waypoint`.
     fn show_recording(&mut self, source: Source, mut overview: Overview) {
         let opening_frame = overview.opening_frame.take();
         let selection = self.recording().map_or(self.selected, |shown| shown.cluster_selection);

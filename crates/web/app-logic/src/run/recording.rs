@@ -108,7 +108,7 @@ impl Recording {
             Source::CourseTest { outcome: Some(run), .. } if run.failure.is_some() => last_waypoint,
             // This is where the rule acts.
             Source::WithoutBug(_) => last_waypoint.saturating_sub(1),
-            _ => overview.stages.first.min(last_waypoint),
+            _ => 0,
         };
         let violation = overview.violation.map(Rc::from);
         let run = RunState { newest: Some(Rc::new(newest)), history, violation };

@@ -4,7 +4,11 @@ use std::rc::Rc;
 
 use frames::{Frame, Pace};
 use protocol::{Goal, ReplayError, ReplayJob, ReplayMoment, RequestId, Run, ToConductor};
-use types::{id::RegionId, time::VirtualTime};
+use types::{
+    id::RegionId,
+    time::VirtualTime,
+    verdict::{Checks, Violation},
+};
 
 use crate::run::{
     Player, Session, SessionChange,
@@ -124,6 +128,9 @@ impl Session {
         let Some(newest) = self.newest_frame().cloned() else {
             return;
         };
+        let violation = self.violation().filter(|violation| violation.moment.event <= frame.event);
+        frame.checks =
+            Checks { broken: violation.map(Violation::summary), ..newest.checks.clone() };
         let Some(player) = self.player_mut() else {
             return;
         };
@@ -138,7 +145,6 @@ impl Session {
             next_event: frame.pace.next_event,
             ..newest.pace
         };
-        frame.checks = newest.checks.clone();
         player.frame = Rc::new(frame);
         self.changes.push(SessionChange::Position);
     }

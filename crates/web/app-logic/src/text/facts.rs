@@ -141,8 +141,14 @@ fn describe_raft_fact(fact: &RaftFact, peers: &[PeerMeta], tick_us: u64) -> Mess
             with_term(describe_role_change(*role, leader, *reason, tick_us), *term)
         }
         RaftFact::VoteDecided { candidate, term, verdict, candidate_last, own_last, pre_vote } => {
+            // Only an injected bug takes an equal log for an older one.
+            let vote = if *verdict == VoteVerdict::LogBehind && candidate_last == own_last {
+                message!("fact-vote-log-equal")
+            } else {
+                describe_vote(verdict, *pre_vote, peers)
+            };
             message!(
-                with_term(describe_vote(verdict, *pre_vote, peers), *term),
+                with_term(vote, *term),
                 candidate = peer_name(peers, *candidate),
                 theirs = candidate_last.to_string(),
                 own = own_last.to_string()

@@ -2,9 +2,10 @@
 //!
 //! - A leader has at most one membership change in progress.
 //! - Quorums before and after a change overlap.
-//! - All peers have the same membership at the same index.
 //! - Learners never count toward a quorum.
 //! - A peer is removed only by a membership change.
+//!
+//! R19, membership agreement: all peers have the same membership at the same index.
 //!
 //! A change takes effect when a peer applies its entry. The peer reports the new membership but not
 //! the entry's index, so the checker attributes the report to the oldest unmatched membership entry
@@ -188,7 +189,11 @@ impl Memberships {
                 applied_config.done,
                 format_members(reported)
             );
-            return Err(replica.failure(Invariant::Membership, applied_config.done, message));
+            return Err(replica.failure(
+                Invariant::MembershipAgreement,
+                applied_config.done,
+                message,
+            ));
         } else if let Some(index) = next {
             let change = self.record_change(replica, index, reported)?;
             replica.applied_config.mark_applied(index);
@@ -197,7 +202,7 @@ impl Memberships {
             let message =
                 format!("the membership became {} without a log entry", format_members(reported));
             return Err(replica.failure(
-                Invariant::Membership,
+                Invariant::MembershipAgreement,
                 replica.effective_applied_index(),
                 message,
             ));
@@ -248,24 +253,30 @@ impl Memberships {
         index: LogIndex,
         reported: &ConfState,
     ) -> Result<Change, FailedCheck> {
-        let fail = |message| Err(replica.failure(Invariant::Membership, index, message));
+        let fail = |invariant, message| Err(replica.failure(invariant, index, message));
         if self.has_change_since(index) {
             return match self.membership_at(index) {
-                Some(first) if first != reported => fail(format!(
-                    "the entry at {index} changed the membership to {}, but elsewhere to {}",
-                    format_members(reported),
-                    format_members(first)
-                )),
+                Some(first) if first != reported => fail(
+                    Invariant::MembershipAgreement,
+                    format!(
+                        "the entry at {index} changed the membership to {}, but elsewhere to {}",
+                        format_members(reported),
+                        format_members(first)
+                    ),
+                ),
                 _ => Ok(Change::default()),
             };
         }
         let before = replica.applied_config.membership.clone().unwrap_or_default();
         if let Some(reason) = invalid_change_reason(&before, reported) {
-            return fail(format!(
-                "from {} to {}: {reason}",
-                format_members(&before),
-                format_members(reported)
-            ));
+            return fail(
+                Invariant::Membership,
+                format!(
+                    "from {} to {}: {reason}",
+                    format_members(&before),
+                    format_members(reported)
+                ),
+            );
         }
         self.by_index.insert(index, reported.clone());
         Ok(Change {
@@ -377,7 +388,7 @@ pub(crate) fn check_snapshot(
                 format_members(carried),
                 format_members(expected)
             );
-            Err(replica.failure(Invariant::Membership, last, message))
+            Err(replica.failure(Invariant::MembershipAgreement, last, message))
         }
         _ => Ok(()),
     }

@@ -59,7 +59,10 @@ fn restarted_peer_reports_membership_at_applied_index() {
     cluster.compact(2);
     cluster.restart(2);
     let mut wrong = cluster.clone();
-    assert_eq!(expect_violation(wrong.report_conf_change(2, &before)), Invariant::Membership);
+    assert_eq!(
+        expect_violation(wrong.report_conf_change(2, &before)),
+        Invariant::MembershipAgreement
+    );
     cluster.report_conf_change(2, &conf_with_voters(&[1, 2])).expect("the change is applied");
 }
 
@@ -161,7 +164,7 @@ fn detects_different_memberships_at_same_index() {
     cluster.report_conf_change(1, &conf_with_voters(&[1, 2])).expect("the first report is trusted");
     assert_eq!(
         expect_violation(cluster.report_conf_change(2, &conf_with_voters(&[1, 3]))),
-        Invariant::Membership
+        Invariant::MembershipAgreement
     );
 }
 
@@ -173,7 +176,7 @@ fn detects_membership_change_without_entry() {
         .expect("an unchanged membership should pass");
     assert_eq!(
         expect_violation(cluster.report_conf_change(1, &conf_with_voters(&[1, 2]))),
-        Invariant::Membership
+        Invariant::MembershipAgreement
     );
 }
 
@@ -185,7 +188,10 @@ fn snapshot_must_carry_membership_at_its_index() {
     cluster.change_membership(1, &[2, 3], &after);
     restore_snapshot_on_peer_4(&mut cluster);
     let mut wrong = cluster.clone();
-    assert_eq!(expect_violation(wrong.report_conf_change(4, &after)), Invariant::Membership);
+    assert_eq!(
+        expect_violation(wrong.report_conf_change(4, &after)),
+        Invariant::MembershipAgreement
+    );
     cluster.report_conf_change(4, &before).expect("membership matches index 3");
     let snapshot = |conf_state: &ConfState| MessageBody::Snapshot {
         snapshot: Box::new(Snapshot {
@@ -195,7 +201,10 @@ fn snapshot_must_carry_membership_at_its_index() {
         }),
     };
     cluster.send(1, 4, 1, snapshot(&before)).expect("membership matches index 3");
-    assert_eq!(expect_violation(cluster.send(1, 4, 1, snapshot(&after))), Invariant::Membership);
+    assert_eq!(
+        expect_violation(cluster.send(1, 4, 1, snapshot(&after))),
+        Invariant::MembershipAgreement
+    );
 }
 
 #[test]

@@ -89,11 +89,14 @@ impl<'a> Leadership<'a> {
 
     /// Describes the other stores that act as leaders.
     pub(super) fn describe_other_leaders(self, frame: &Frame) -> Vec<Message> {
-        let leader = self.leader().map(|leader| leader.id);
+        let leader = self.leader();
         peers(frame)
-            .filter(|store| store.role == Role::Leader && Some(store.id) != leader)
+            .filter(|store| {
+                store.role == Role::Leader && leader.is_none_or(|leader| leader.id != store.id)
+            })
             .map(|store| {
-                let key = if frame.reaches_quorum(store.id) {
+                let is_newer = leader.is_some_and(|leader| leader.term < store.term);
+                let key = if is_newer || frame.reaches_quorum(store.id) {
                     key!("caption-other-leader")
                 } else {
                     key!("caption-stale-leader")

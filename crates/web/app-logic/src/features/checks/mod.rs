@@ -1,5 +1,6 @@
 //! The results of the invariant and linearizability checks, and the damage that the user asked for.
 
+mod findings;
 mod incident;
 mod report;
 mod status;
@@ -12,16 +13,23 @@ use frames::Frame;
 
 use crate::Page;
 
+pub(crate) use self::findings::Findings;
 pub use self::{
     incident::IncidentView,
     report::{Coverage, Field, Report, StallView, Step, ViolationView, WitnessView},
     status::{Severity, Status},
 };
 
-/// Whether the *Checks* tab has more to say than that all checks pass.
+/// Whether the *Checks* tab has more to say than that all checks pass. Unlike the status, it
+/// covers the whole run.
 #[must_use]
 pub fn has_report(page: &Page) -> bool {
-    Status::new(page).is_some_and(|status| status.severity != Severity::Pass)
+    Status::new(page).is_some_and(|status| status.severity != Severity::Pass || has_violation(page))
+}
+
+/// Whether a check fails at any moment of the displayed run.
+pub(crate) fn has_violation(page: &Page) -> bool {
+    Findings::of_run(&page.session).is_some_and(|findings| findings.violated().is_some())
 }
 
 /// Whether `frame` has a non-linearizable operation that the `previous` frame lacks.
@@ -33,7 +41,7 @@ pub(crate) fn has_new_finding(previous: &Frame, frame: &Frame) -> bool {
     finding(frame).is_some() && finding(frame) != finding(previous)
 }
 
-/// The frame whose results the page reports. The checks cover the whole run, also while its past is
+/// The frame whose results the *Checks* tab reports: those of the whole run, also while its past is
 /// shown. Returns `None` during a quiz, because the results would reveal the bug.
 fn checked_frame(page: &Page) -> Option<&Frame> {
     let frame = if page.session.shows_recording() {

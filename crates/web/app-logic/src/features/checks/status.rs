@@ -4,7 +4,7 @@ use frames::{Frame, IncidentKind};
 use i18n::{key, message};
 use types::verdict::{HistoryVerdict, Invariant};
 
-use super::{checked_frame, verdicts};
+use super::{Findings, checked_frame, verdicts};
 use crate::{Page, text::Message};
 
 /// How much attention a result needs.
@@ -27,58 +27,48 @@ pub struct Status {
 }
 
 impl Status {
-    /// Returns `None` if nothing is known, as for a recording without findings.
+    /// Describes the displayed moment. Returns `None` if nothing is known, as for a recording
+    /// without findings.
     #[must_use]
     pub fn new(page: &Page) -> Option<Self> {
-        let frame = checked_frame(page)?;
-        let shown = page.session.violation().map(|violation| violation.invariant);
-        let broken = frame.checks.broken.map(|broken| broken.invariant).or(shown);
-        let (severity, label) = if let Some(label) = violation_label(frame, broken) {
-            (Severity::Violation, label)
-        } else if has_stale_read(frame) {
+        let session = &page.session;
+        let checks = &checked_frame(page)?.checks;
+        let frame = session.frame()?;
+        let findings = Findings::until_displayed(session)?;
+        let (severity, label) = if let Some(invariant) = findings.violated() {
+            (Severity::Violation, violation_label(invariant))
+        } else if findings.has_stale_read() {
             (Severity::Exception, message!("checks-stale-read"))
-        } else if let Some(stall) = page.session.history().stalls.longest_stall(frame.now) {
+        } else if let Some(stall) = session.history().stalls.longest_stall(frame.now) {
             (Severity::Exception, message!("progress-none", store = stall.store.to_string()))
-        } else if page.session.shows_recording() {
+        } else if session.shows_recording() && !Findings::of_run(session)?.has_failure() {
             return None;
-        } else if let Some(label) = exception_label(page, frame) {
+        } else if let Some(label) = exception_label(page, frame, findings) {
             (Severity::Exception, label)
         } else {
             (Severity::Pass, message!("checks-pass"))
         };
-        let invariants = match broken {
+        let invariants = match findings.broken {
             Some(_) => "broken",
-            None if frame.checks.checked == 0 => "begin",
+            None if checks.checked == 0 => "begin",
             None => "hold",
         };
-        let history = verdicts::history_verdict_name(&frame.checks.history.verdict);
+        let verdict = findings.history.map(|history| &history.verdict);
+        let history =
+            verdicts::history_verdict_name(verdict.unwrap_or(&HistoryVerdict::Linearizable));
         Some(Self { severity, label, invariants, history })
     }
 }
 
-fn violation_label(frame: &Frame, broken: Option<Invariant>) -> Option<Message> {
-    let earlier = frame.incidents.iter().rev().find_map(|incident| match incident.kind {
-        IncidentKind::Violation { invariant, .. } => Some(invariant),
-        IncidentKind::NotLinearizable { cause: None, .. } => Some(Invariant::Linearizable),
-        _ => None,
-    });
-    let is_history_broken = matches!(frame.checks.history.verdict, HistoryVerdict::Broken(_));
-    Some(match broken.or(is_history_broken.then_some(Invariant::Linearizable)).or(earlier)? {
+fn violation_label(invariant: Invariant) -> Message {
+    match invariant {
         Invariant::Linearizable => message!("history-no"),
-        invariant => {
-            message!("checks-broken", name = Message::new(verdicts::invariant_key(invariant)))
-        }
-    })
-}
-
-/// Whether a stale read, which the user has asked for, has returned an outdated value.
-fn has_stale_read(frame: &Frame) -> bool {
-    frame.checks.history.attributed.is_some()
-        || has_incident(frame, |kind| matches!(kind, IncidentKind::NotLinearizable { .. }))
+        _ => message!("checks-broken", name = Message::new(verdicts::invariant_key(invariant))),
+    }
 }
 
 /// What limits the meaning of checks that pass.
-fn exception_label(page: &Page, frame: &Frame) -> Option<Message> {
+fn exception_label(page: &Page, frame: &Frame, findings: Findings<'_>) -> Option<Message> {
     // The checker is downloaded on first use.
     let lacks_checker = page.session.download_problem.is_some() && frame.checks.history.behind > 0;
     let key = match frame.checks.history.verdict {
@@ -86,16 +76,12 @@ fn exception_label(page: &Page, frame: &Frame) -> Option<Message> {
         HistoryVerdict::Unchecked => key!("history-unwatched"),
         HistoryVerdict::Undecided { .. } => key!("checks-undecided"),
         _ if frame.stores.iter().any(|store| store.rules.is_some()) => key!("checks-pass-with-bug"),
-        _ if has_incident(frame, |kind| matches!(kind, IncidentKind::Wipe { .. })) => {
+        _ if findings.has_incident(|kind| matches!(kind, IncidentKind::Wipe { .. })) => {
             key!("checks-pass-with-wipe")
         }
         _ => return None,
     };
     Some(Message::new(key))
-}
-
-fn has_incident(frame: &Frame, is_wanted: impl Fn(&IncidentKind) -> bool) -> bool {
-    frame.incidents.iter().any(|incident| is_wanted(&incident.kind))
 }
 
 #[cfg(test)]

@@ -34,6 +34,8 @@ pub const fn invariant_key(invariant: Invariant) -> Key {
         Invariant::Progress => key!("invariant-progress"),
         Invariant::Linearizable => key!("invariant-linearizable"),
         Invariant::Liveness => key!("invariant-liveness"),
+        Invariant::ElectedByQuorum => key!("invariant-elected-by-quorum"),
+        Invariant::MembershipAgreement => key!("invariant-membership-agreement"),
         Invariant::DisjointRanges => key!("invariant-ranges-apart"),
         Invariant::EpochConsistency => key!("invariant-epoch-names-shape"),
         Invariant::SplitCoverage => key!("invariant-split-tiles"),
@@ -65,6 +67,8 @@ pub fn describe_violation(
     let key = match violation.invariant {
         Invariant::ElectionSafety if other.is_some() => key!("broke-two-leaders"),
         Invariant::ElectionSafety => key!("broke-leader"),
+        Invariant::ElectedByQuorum => key!("broke-no-majority"),
+        Invariant::MembershipAgreement => key!("broke-members"),
         Invariant::OneVotePerTerm => key!("broke-vote"),
         Invariant::PersistBeforePromise => key!("broke-promise"),
         Invariant::LeaderAppendOnly if with_index => key!("broke-own-log"),

@@ -108,8 +108,10 @@ fn is_violation_cause(page: &Page, what: &What, violation: &Violation) -> bool {
         What::Late(_) | What::Skipped(_) | What::Reloaded => return false,
         What::Fact(fact) => &fact.fact,
     };
-    let is_about_votes =
-        matches!(violation.invariant, Invariant::ElectionSafety | Invariant::OneVotePerTerm);
+    let is_about_votes = matches!(
+        violation.invariant,
+        Invariant::ElectionSafety | Invariant::ElectedByQuorum | Invariant::OneVotePerTerm
+    );
     fact.region == violation.region
         && match &fact.body {
             FactBody::RegionChanged { .. } => true,

@@ -5,6 +5,8 @@ mod strip;
 #[cfg(test)]
 mod tests;
 
+use std::cmp::Ordering;
+
 use frames::{DataTable, Frame, ReplicaFrame, Standing, StoreFrame, action::Action};
 use i18n::{key, message};
 use types::{
@@ -15,6 +17,7 @@ use types::{
 
 pub use self::{neighbor::Neighbor, strip::Strip};
 use crate::{
+    cluster::log::term_at,
     features::regions::region_color,
     text::{
         Arg, Message,
@@ -218,8 +221,24 @@ fn describe_window(table: &DataTable, totals: &DataSummary) -> Message {
     )
 }
 
+/// The replica that the others are compared with. A bug can make a replica apply entries of an old
+/// term that were never committed, so terms count before indexes, as when Raft compares two logs.
 fn newest_replica(frame: &Frame) -> Option<&ReplicaFrame> {
-    frame.replicas().iter().rev().max_by_key(|replica| (replica.applied, replica.role.is_some()))
+    let applied_term = |replica: &ReplicaFrame| {
+        term_at(frame.stores.iter().find(|store| store.id == replica.store)?, replica.applied)
+    };
+    let replicas = frame.replicas();
+    replicas.iter().rev().max_by(|a, b| {
+        let by_term = applied_term(a).zip(applied_term(b)).map(|(a, b)| a.cmp(&b));
+        by_term.unwrap_or(Ordering::Equal).then(recency(a, replicas).cmp(&recency(b, replicas)))
+    })
+}
+
+/// Orders replicas by what they have applied. Among equals, the data that most `replicas` share
+/// wins, and then a running replica.
+fn recency(replica: &ReplicaFrame, replicas: &[ReplicaFrame]) -> (LogIndex, usize, bool) {
+    let copies = replicas.iter().filter(|other| other.data == replica.data).count();
+    (replica.applied, copies, replica.role.is_some())
 }
 
 impl Row {
@@ -242,6 +261,9 @@ impl Row {
         });
         // The indexes of the parent's log mean nothing in this region.
         let applied = (replica.standing != Standing::Unsplit).then_some(replica.applied);
+        // A bug can make a replica with data lose its membership.
+        let awaits_snapshot =
+            replica.standing == Standing::Uninitialized && replica.applied == LogIndex::ZERO;
         Self {
             store: store.id,
             is_down: replica.role.is_none(),
@@ -252,7 +274,7 @@ impl Row {
                 .any(|replica| replica.standing == Standing::Unsplit),
             applied: applied.map(LogIndex::get),
             behind: applied.map_or(0, |applied| newest.applied.since(applied)),
-            contents: if replica.standing == Standing::Uninitialized {
+            contents: if awaits_snapshot {
                 Contents::Note(message!("data-awaits-snapshot"))
             } else if replica.role.is_some() && store.applied < store.truncated.index {
                 Contents::Note(message!("data-installing"))

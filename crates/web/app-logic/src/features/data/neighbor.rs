@@ -6,7 +6,9 @@ use frames::{Frame, NeighborTable};
 use i18n::message;
 use types::id::{RegionId, StoreId};
 
-use super::{Cell, Column, Contents, column_family_prefix, display_bytes, display_excerpt};
+use super::{
+    Cell, Column, Contents, column_family_prefix, display_bytes, display_excerpt, recency,
+};
 use crate::features::regions::region_color;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -24,7 +26,8 @@ pub struct Neighbor {
 impl Neighbor {
     pub(super) fn new(frame: &Frame, table: &NeighborTable) -> Option<Self> {
         let region = frame.regions.iter().find(|entry| entry.region.id == table.region)?;
-        let newest = region.replicas.iter().max_by_key(|replica| replica.applied)?.store;
+        let replicas = &region.replicas;
+        let newest = replicas.iter().max_by_key(|replica| recency(replica, replicas))?.store;
         let expected = &table.rows.iter().find(|row| row.store == newest)?.values;
         let mut cells: BTreeMap<StoreId, Vec<Cell>> = BTreeMap::new();
         for row in &table.rows {

@@ -1,5 +1,6 @@
 use frames::ProcessStatus;
 use i18n::message;
+use types::raft::{LogPosition, Term};
 
 use super::*;
 use crate::fixtures::{frame, frame_with_data};
@@ -26,6 +27,26 @@ fn replica_behind_is_marked_where_it_differs() {
     assert_eq!(view.featured_row(), Some(&view.rows[1]));
     let lag = message!("data-behind", store = "S1", count = 3_u64);
     assert_eq!(view.lag(), Some(lag));
+}
+
+#[test]
+fn replica_that_applied_entries_of_an_old_term_is_the_one_marked() {
+    let mut frame = frame_with_data(&["x"], &[(5, &["2"]), (4, &["3"]), (4, &["3"])]);
+    for (store, (index, term)) in frame.stores.iter_mut().zip([(5, 1), (4, 2), (4, 2)]) {
+        store.truncated = LogPosition { index: LogIndex::new(index), term: Term::new(term) };
+    }
+    assert_eq!(marked_rows(&frame), [true, false, false]);
+}
+
+#[test]
+fn leader_that_lacks_data_is_the_one_marked() {
+    let frame = frame_with_data(&["x"], &[(4, &[""]), (4, &["1"]), (4, &["1"])]);
+    assert_eq!(marked_rows(&frame), [true, false, false]);
+}
+
+fn marked_rows(frame: &Frame) -> Vec<bool> {
+    let is_marked = |row: &Row| matches!(&row.contents, Contents::Cells(cells) if cells[0].differs);
+    view(frame).rows[..3].iter().map(is_marked).collect()
 }
 
 #[test]

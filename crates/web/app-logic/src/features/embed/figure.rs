@@ -4,12 +4,7 @@ use protocol::{OtherRun, figure::Panel};
 
 use crate::{
     Msg, Page, commands,
-    features::{
-        challenges::shows_challenge,
-        checks::{self, Severity, Status},
-        lessons::shows_lesson,
-        side_panel::Tab,
-    },
+    features::{challenges::shows_challenge, checks, lessons::shows_lesson, side_panel::Tab},
     run::{
         Content, Opening, Origin,
         options::Part,
@@ -77,9 +72,8 @@ impl Figure {
             is_loading: matches!(page.session.origin, Origin::Figure(_))
                 && page.session.resumed.is_none()
                 && matches!(page.session.opening, Opening::Connecting | Opening::LoadingFigure),
-            has_check_status: !has_challenge
-                && !shows_lesson(page)
-                && Status::new(page).is_some_and(|status| status.severity == Severity::Violation),
+            // It is there from the first stage, so that the figure keeps its height.
+            has_check_status: !has_challenge && !shows_lesson(page) && checks::has_violation(page),
             has_stage: options.shows(Part::Stage) || options.shows(Part::Map),
             has_logs: options.shows(Part::Log) && !needs(Panel::Map) && !needs(Panel::Timeline),
             has_long_logs: stores.any(|store| store.entries.len() > MAX_LABELED_ENTRIES),

@@ -6,13 +6,11 @@
 use frames::StoreFrame;
 use protocol::{RequestId, Run};
 use serde_json::{Value, json};
-use types::{
-    time::VirtualTime,
-    verdict::{HistoryVerdict, Invariant},
-};
+use types::time::VirtualTime;
 
 use crate::{
     cluster::is_alive,
+    features::checks::Findings,
     run::{Session, options, theme::Theme},
     text::variants::role_name,
 };
@@ -202,16 +200,7 @@ pub fn state_json(session: &Session) -> Value {
 
 /// The label of the violated invariant, for example `R7`.
 fn violation_label(session: &Session) -> Option<String> {
-    let checks = &session.frame()?.checks;
-    // The frames of a figure are replayed without the checks.
-    let shown = session.visible_violation().map(|violation| violation.invariant);
-    let broken = checks.broken.map(|broken| broken.invariant).or(shown);
-    let invariant = match (broken, &checks.history.verdict) {
-        (Some(invariant), _) => invariant,
-        (None, HistoryVerdict::Broken(_)) => Invariant::Linearizable,
-        (None, _) => return None,
-    };
-    Some(invariant.label())
+    Some(Findings::until_displayed(session)?.violated()?.label())
 }
 
 fn store_json(store: &StoreFrame) -> Value {

@@ -17,7 +17,7 @@ guess-back = Back to the causes
 
 bug-stale-requests-ignored = stale requests get no reply
 bug-vote-cleared-in-same-term = vote forgotten in the same term
-    .symptom = A candidate that steps down votes a second time in the same term.
+    .symptom = A store that starts to follow a leader clears its vote, and can vote again in the same term.
 bug-non-voter-starts-election = non-voters start elections
 bug-election-with-unapplied-conf-change = election before a membership change is applied
 bug-multiple-votes-per-term = votes for every candidate

@@ -17,7 +17,7 @@ guess-back = 回到原因列表
 
 bug-stale-requests-ignored = 不响应过期请求
 bug-vote-cleared-in-same-term = 同一任期内清空投票
-    .symptom = 退回的 Candidate 在同一任期里再投一票。
+    .symptom = 节点开始跟随 Leader 时清除投票，于是能在同一任期再投一票。
 bug-non-voter-starts-election = 非投票者发起选举
 bug-election-with-unapplied-conf-change = 成员变更未应用就发起选举
 bug-multiple-votes-per-term = 给每个 Candidate 投票

@@ -121,6 +121,7 @@ fact-vote-granted = voted for { $candidate } in term { $term }; its log ends at 
 fact-vote-already = refused { $candidate }: it voted for { $other } in term { $term }
 fact-vote-has-leader = refused { $candidate }: { $other } leads term { $term }
 fact-vote-log-behind = refused { $candidate } in term { $term }: its own last entry { $own } is newer than { $theirs }
+fact-vote-log-equal = refused { $candidate } in term { $term }, although both logs end at { $own }
 fact-vote-stale-term = refused { $candidate }: term { $term } is stale; the current term is { $newer }
 fact-vote-leader-lives = ignored { $candidate }: { $other } is still its leader
 fact-vote-just-started = ignored { $candidate }: a leader’s lease may still be valid

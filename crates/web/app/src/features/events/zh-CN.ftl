@@ -114,6 +114,7 @@ fact-vote-granted = 在任期 { $term } 投票给 { $candidate }；自己的日�
 fact-vote-already = 拒绝 { $candidate }：任期 { $term } 的票已投给 { $other }
 fact-vote-has-leader = 拒绝 { $candidate }：{ $other } 是任期 { $term } 的 Leader
 fact-vote-log-behind = 在任期 { $term } 拒绝 { $candidate }：自己的最后条目 { $own } 比对方的 { $theirs } 更新
+fact-vote-log-equal = 在任期 { $term } 拒绝 { $candidate }，尽管双方的最后条目都是 { $own }
 fact-vote-stale-term = 拒绝 { $candidate }：任期 { $term } 已过时，现在是任期 { $newer }
 fact-vote-leader-lives = 忽略 { $candidate }：{ $other } 仍是它的 Leader
 fact-vote-just-started = 忽略 { $candidate }：某个 Leader 的租约可能仍然有效

@@ -20,7 +20,7 @@ scenario-batching = Batching
 scenario-batching-summary = Many entries share one disk write.
 scenario-cloudflare = Cloudflare, November 2020
 scenario-cloudflare-summary = A real outage: one cut link causes repeated elections.
-scenario-cloudflare-pre-vote = Cloudflare’s fault, with pre-vote
+scenario-cloudflare-pre-vote = The Cloudflare outage, with pre-vote
 scenario-cloudflare-pre-vote-summary = The same cut link causes no election.
 
 # Lessons

@@ -20,7 +20,7 @@ scenario-batching = 批处理
 scenario-batching-summary = 多个条目共用一次写盘。
 scenario-cloudflare = Cloudflare，2020 年 11 月
 scenario-cloudflare-summary = 真实故障：一条链路中断，引发反复选举。
-scenario-cloudflare-pre-vote = Cloudflare 的故障，开启 Pre-Vote
+scenario-cloudflare-pre-vote = 重演 Cloudflare 宕机事件，开启 Pre-Vote
 scenario-cloudflare-pre-vote-summary = 同一条链路中断，却没有引发选举。
 
 # 课程

@@ -109,7 +109,7 @@ stop-newer-disk = This disk was written by a newer version (format { $found }, s
 stop-foreign-disk = The disk belongs to { $found }, not to { $expected }.
 stop-committed-overwritten = { $region }: entry { $index } from term { $term } would overwrite a committed entry.
 stop-entries-skipped = { $region }: expected to apply entry { $expected } next, but got { $found }.
-stop-panic = The store panicked. This is a bug in Raft Playground: { $message }
+stop-panic = The store panicked: { $message }
 
 election-too-slow = A leader may never be elected: voting can take { $vote } ms, but elections time out after { $timeout } ms.
 election-too-lossy = A leader may never be elected: { $loss } of 1000 messages are lost, including votes.

@@ -109,7 +109,7 @@ stop-newer-disk = 磁盘由本页的更新版本写入（格式 { $found }，本
 stop-foreign-disk = 磁盘属于 { $found }，不属于 { $expected }。
 stop-committed-overwritten = { $region }：任期 { $term } 的条目 { $index } 会覆盖已提交的条目。
 stop-entries-skipped = { $region }：下一个应当应用条目 { $expected }，实际却是 { $found }。
-stop-panic = 节点发生 panic，这是 Raft Playground 的缺陷：{ $message }
+stop-panic = 节点发生 panic：{ $message }
 
 election-too-slow = 可能永远选不出 Leader：一次选举最长需要 { $vote } 毫秒，而节点只等 { $timeout } 毫秒。
 election-too-lossy = 可能永远选不出 Leader：每 1000 条消息会丢失 { $loss } 条，包括选票。

@@ -51,18 +51,14 @@ fn page_in_the_past() -> Model {
     model
 }
 
-/// A scenario with stages at 1,000, 400,000 and 901,000 µs. The second is the moment of interest.
+/// A scenario with stages at 1,000, 400,000 and 901,000 µs.
 fn scenario() -> ReplayResult {
     let stage = |caption: &str| FigureStage {
         caption: Text::untranslated(caption),
         ..FigureStage::default()
     };
-    let second = FigureStage {
-        start: true,
-        store: Some(S2),
-        panel: Some(Panel::Data),
-        ..stage(&"word ".repeat(20))
-    };
+    let second =
+        FigureStage { store: Some(S2), panel: Some(Panel::Data), ..stage(&"word ".repeat(20)) };
     let stages = FigureStages {
         times: [1_000, 400_000, 901_000].map(VirtualTime::new).into(),
         ..FigureStages::new(None, vec![stage("first"), second, stage("last")])
@@ -177,20 +173,22 @@ fn failed_seek_notifies_and_stays_live() {
 }
 
 #[test]
-fn scenario_opens_paused_at_the_moment_of_interest() {
-    let model = page_with_scenario();
+fn scenario_opens_paused_at_its_first_stage() {
+    let mut model = page_with_scenario();
+    assert_eq!((shown_time(&model), current_waypoint(&model)), (1_000, Some(0)));
+    go(&mut model, PlayerMsg::Next);
     assert_eq!((shown_time(&model), current_waypoint(&model)), (400_000, Some(1)));
     assert_eq!((model.session.selected(), model.side_panel.tab), (Some(S2), Some(Tab::Data)));
     assert!(!model.session.is_running());
 }
 
 #[test]
-fn time_in_the_url_replaces_the_moment_of_interest() {
+fn time_in_the_url_replaces_the_first_stage() {
     let mut model = open_page_at_url("at=0.5", frame(9_000));
     open_run(&mut model, OtherRun::BuiltIn("election".to_owned()), scenario());
     assert_eq!(shown_time(&model), 500_000);
     assert_eq!(model.session.time_parameter().as_deref(), Some("0.500000"));
-    go(&mut model, PlayerMsg::Back);
+    go(&mut model, PlayerMsg::ShowWaypoint(0));
     assert_eq!(model.session.time_parameter(), None);
 }
 
@@ -201,11 +199,12 @@ fn back_and_next_move_between_stages_and_stop_at_the_ends() {
         [PresenterMsg::Previous, PresenterMsg::Next].map(Msg::from),
     ] {
         let mut model = page_with_scenario();
-        let times = [&back, &back, &next, &next, &next].map(|msg| {
+        let times = [&back, &next, &next, &next, &back].map(|msg| {
             go(&mut model, msg.clone());
             shown_time(&model)
         });
-        assert_eq!(times, [1_000, 1_000, 400_000, 901_000, 901_000]);
+        assert_eq!(times, [1_000, 400_000, 901_000, 901_000, 400_000]);
+        go(&mut model, next);
         let last = WaypointText::Authored { label: None, caption: Text::untranslated("last") };
         assert_eq!(model.session.waypoint_text(), Some(last));
     }
@@ -225,7 +224,7 @@ fn back_and_next_continue_from_a_free_position() {
 fn play_gives_each_stage_time_to_be_read() {
     let mut model = page_with_scenario();
     let times = play(&mut model);
-    assert!(times[0] > 400_000, "the user has already read the first stage");
+    assert!(times[0] > 1_000, "the user has already read the first stage");
     assert_eq!((shown_time(&model), current_waypoint(&model)), (901_000, Some(2)));
 
     // From the end, it starts over.
@@ -239,6 +238,7 @@ fn play_gives_each_stage_time_to_be_read() {
 #[test]
 fn back_stops_playing() {
     let mut model = page_with_scenario();
+    go(&mut model, PlayerMsg::Next);
     go(&mut model, PlayerMsg::PlayOrPause);
     go(&mut model, PlayerMsg::Back);
     assert_eq!(model.update(Event::AdvancePlayback, 60_000.0), []);
