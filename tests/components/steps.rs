@@ -34,9 +34,12 @@ async fn write_shows_ready_rows_and_tinykv_function() {
     page.click(&by("player-next")).await;
     assert!(page.text(&by("step-fields")).contains("messages [2 × Append]"));
 
+    go_to(&mut page, "sent").await;
+    assert!(page.text(&by("step-course")).contains("TinyKV differs: a leader persists first"));
+
     go_to(&mut page, "write-log").await;
     let step = current_step(&page);
-    for part in ["put x=1", "RaftLocalState", "last_index", "SaveReadyState", "storage.rs"] {
+    for part in ["put x=1", "RaftLocalState", "last_index", "SaveReadyState", "storage/mod.rs"] {
         assert!(step.contains(part), "{part}: {step}");
     }
     assert!(!step.contains("cycle"), "{step}");

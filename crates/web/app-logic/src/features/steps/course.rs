@@ -11,12 +11,17 @@ use types::{
     view::RegionChange,
 };
 
+use super::text::note;
+use crate::text::Locale;
+
 /// Where a step's job is done.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Counterpart {
     pub course: &'static str,
     /// The course's function or type, or `None` if it has nothing like this step.
     pub function: Option<&'static str>,
+    /// How the course differs from what the step's note says about our store.
+    pub difference: Option<String>,
     /// Our source file, relative to `crates/core`.
     pub source: &'static str,
 }
@@ -126,14 +131,15 @@ pub(super) const JOBS: [Job; 27] = [
 
 impl Counterpart {
     /// Names 6.5840's function under its preset, and TinyKV's otherwise.
-    pub(super) fn of(step: &Step, steps: &Steps, preset: Preset) -> Option<Self> {
+    pub(super) fn of(step: &Step, steps: &Steps, preset: Preset, locale: &Locale) -> Option<Self> {
         let job = job_of(step, steps)?;
-        let (course, function) = match preset {
-            Preset::Mit6824 => ("6.5840", job.mit),
-            _ => ("TinyKV", job.tinykv),
+        let (course, function, attribute) = match preset {
+            Preset::Mit6824 => ("6.5840", job.mit, "mit"),
+            _ => ("TinyKV", job.tinykv, "tinykv"),
         };
         let function = Some(function).filter(|name| !name.is_empty());
-        Some(Self { course, function, source: job.source })
+        let difference = note(step).and_then(|note| locale.attribute(&note.key, attribute));
+        Some(Self { course, function, difference, source: job.source })
     }
 }
 
@@ -150,6 +156,9 @@ fn job_of(step: &Step, steps: &Steps) -> Option<Job> {
             let job = if steps.steps.iter().any(is_elected) { ELECT } else { PROPOSE };
             // 6.5840 has no empty entries.
             Job { mit: "", ..job }
+        }
+        StepKind::Proposed { command: Some(EntrySummary::Probe), .. } => {
+            Job { tinykv: "", mit: "", ..PROPOSE }
         }
         StepKind::Proposed { .. } => PROPOSE,
         StepKind::Appended { .. } | StepKind::Overwritten { .. } => APPEND,

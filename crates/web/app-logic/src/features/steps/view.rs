@@ -63,8 +63,9 @@ impl StepsView {
             items: open.listed.clone(),
             current,
             details: step.map(describe_step).unwrap_or_default(),
-            counterpart: step
-                .and_then(|step| Counterpart::of(step, steps, page.cluster().settings().preset)),
+            counterpart: step.and_then(|step| {
+                Counterpart::of(step, steps, page.cluster().settings().preset, locale)
+            }),
             crash: step.and(position).and_then(|position| crash_view(page, open, position)),
             can_close: session.shows_recording(),
             remarks: remarks(page, locale, steps, is_last),

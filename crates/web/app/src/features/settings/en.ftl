@@ -119,7 +119,7 @@ open-corrupt = The saved data cannot be read: { $reason }
 open-browser = Browser error: { $reason }
 open-file-title = Open a file
 
-preset-raft = Starts as in the Raft paper, at term 0 with an empty log. Otherwise the same as TinyKV.
+preset-raft = Starts as in the Raft paper, at term 0 with an empty log. Otherwise the same as the TinyKV preset.
 preset-tinykv = A new leader appends a no-op entry. Regions can split and move. A log starts at term 5 and index 5, so that a new replica always begins with a snapshot.
 preset-mit6824 = A new leader does not append a no-op entry. Membership is fixed. Clients use sessions.
 preset-etcd = Stores run a pre-vote before each election. A leader without a quorum steps down.

@@ -119,7 +119,7 @@ open-corrupt = 保存的数据无法读取：{ $reason }
 open-browser = 浏览器错误：{ $reason }
 open-file-title = 打开文件
 
-preset-raft = 与 Raft 论文一样，从任期 0 和空日志开始。其余与 TinyKV 相同。
+preset-raft = 与 Raft 论文一样，从任期 0 和空日志开始。其余与 TinyKV 预设相同。
 preset-tinykv = 新 Leader 先追加一个 no-op 条目。Region 可以分裂和迁移。日志从任期 5、索引 5 开始，这样新副本总是先收到快照。
 preset-mit6824 = 新 Leader 不追加 no-op 条目。成员固定，客户端有会话。
 preset-etcd = 选举之前，节点先询问自己能否当选。失去多数派的 Leader 会退位。

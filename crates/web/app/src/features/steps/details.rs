@@ -98,7 +98,7 @@ pub(super) struct InTheCourseProps {
 }
 
 #[function_component]
-pub(super) fn InTheCourse(&InTheCourseProps { counterpart }: &InTheCourseProps) -> Html {
+pub(super) fn InTheCourse(InTheCourseProps { counterpart }: &InTheCourseProps) -> Html {
     let t = use_translation();
     let course = counterpart.course;
     let in_course = match counterpart.function {
@@ -108,6 +108,9 @@ pub(super) fn InTheCourse(&InTheCourseProps { counterpart }: &InTheCourseProps) 
     html! {
         <p class="step__course" data-testid="step-course">
             <RichText text={in_course} /><br />
+            if let Some(difference) = &counterpart.difference {
+                { difference }<br />
+            }
             <RichText text={t.t(message!("steps-in-source", file = counterpart.source))} />
         </p>
     }

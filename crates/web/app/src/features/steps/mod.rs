@@ -43,7 +43,7 @@ pub fn StepsTab() -> Html {
                             { t.t(message!("steps-unfold", count = item.folded)) }
                         </Button>
                     }
-                    if let Some(counterpart) = view.counterpart {
+                    if let Some(counterpart) = view.counterpart.clone() {
                         <InTheCourse {counterpart} />
                     }
                     if let Some(crash) = view.crash.clone() {
