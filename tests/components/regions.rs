@@ -47,8 +47,12 @@ async fn split_form_adds_region_to_key_space() {
     page.click(&by("split-apply")).await;
     let request = OperatorRequest::Split { region, key };
     assert_eq!(page.take_actions(), [Action::Operator { request }]);
+    assert_eq!(page.find_all(&by("region")).len(), 1);
+    assert_eq!(page.text(&by("split-mark")), "split m");
     wait_for_split(&mut page).await;
     assert_key_space_shows_split(&page);
+    assert!(!page.has_element(&by("split-mark")));
+    assert_eq!(page.data_attr(".region--parted", "start"), "m");
 
     page.click(&(by("region") + "[data-start='m']")).await;
     assert_eq!(page.frame().region.start, "m".as_bytes());

@@ -21,7 +21,7 @@ use crate::{
 pub use self::{
     follow::region_to_follow,
     split_preview::SplitPreview,
-    summary::{RegionStatus, RegionSummary, describe_range, region_color},
+    summary::{RegionStatus, RegionSummary, SplitPhase, describe_range, region_color},
 };
 
 /// The input of the form that splits a region.

@@ -1,6 +1,6 @@
 //! What the region bar shows about each region.
 
-use frames::{Frame, RegionFrame};
+use frames::{AdminGoal, Frame, RegionFrame};
 use i18n::{key, message};
 use types::{
     id::{RegionId, StoreId},
@@ -10,11 +10,16 @@ use types::{
 use crate::{
     Overlay, Page,
     cluster::is_alive,
-    text::{Message, format::truncated_bounds},
+    text::{
+        Message,
+        format::{display_bytes, truncate, truncated_bounds},
+    },
 };
 
 /// The number of colors that regions cycle through.
 const COLORS: usize = 8;
+/// A split key is truncated to this many characters.
+const MAX_KEY_CHARS: usize = 8;
 
 /// The most important fact about a region's availability.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, strum::IntoStaticStr)]
@@ -64,6 +69,34 @@ pub struct RegionSummary {
     /// The number of the region's color.
     pub color: usize,
     pub is_shown: bool,
+    pub split: Option<SplitPhase>,
+}
+
+/// A region's part in a split that the user has asked for.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum SplitPhase {
+    /// The region is about to split at this key, or at one that its leader chooses.
+    Pending(Option<String>),
+    /// The latest action has split this region off its left neighbor.
+    Parted,
+}
+
+impl SplitPhase {
+    fn of(frame: &Frame, region: &Region) -> Option<Self> {
+        let latest = frame.latest_action.as_ref()?;
+        let parent = latest.before.region.as_ref()?;
+        let AdminGoal::Split(key) = AdminGoal::of(&latest.action, parent)? else {
+            return None;
+        };
+        if region.id != parent.id {
+            return parent.contains(&region.start).then_some(Self::Parted);
+        }
+        // The first store splits the region before the request is reported as done.
+        if region.end != parent.end || frame.latest_action_end().is_some() {
+            return None;
+        }
+        Some(Self::Pending(key.map(|key| truncate(&display_bytes(&key), MAX_KEY_CHARS))))
+    }
 }
 
 impl RegionSummary {
@@ -80,11 +113,10 @@ impl RegionSummary {
     /// one, and the user is not splitting it.
     #[must_use]
     pub fn for_bar(page: &Page) -> Vec<Self> {
-        let has_several = page.session.frame().is_some_and(|frame| frame.regions.len() > 1);
-        if has_several || page.overlay == Some(Overlay::Split) {
-            Self::all(page)
-        } else {
-            Vec::new()
+        let regions = Self::all(page);
+        match &regions[..] {
+            [only] if only.split.is_none() && page.overlay != Some(Overlay::Split) => Vec::new(),
+            _ => regions,
         }
     }
 
@@ -108,6 +140,7 @@ impl RegionSummary {
             size: entry.size,
             color: region_color(frame, region.id),
             is_shown,
+            split: SplitPhase::of(frame, region),
         }
     }
 }

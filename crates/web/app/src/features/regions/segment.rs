@@ -1,7 +1,7 @@
 //! One region in the bar.
 
 use app_logic::{
-    features::regions::{RegionMsg, RegionSummary, describe_range},
+    features::regions::{RegionMsg, RegionSummary, SplitPhase, describe_range},
     text::format::{format_size, join_stores},
 };
 use i18n::{format::display_bytes, message};
@@ -36,11 +36,15 @@ pub(super) fn RegionSegment(RegionSegmentProps { summary }: &RegionSegmentProps)
         status = status.clone(),
         epoch = region.epoch.to_string()
     ));
+    let split_class = summary.split.as_ref().map(|phase| match phase {
+        SplitPhase::Pending(_) => "region--splitting",
+        SplitPhase::Parted => "region--parted",
+    });
 
     html! {
         <div
             id={element_id(region.id)}
-            class={classes!("region", region_class(summary.color))}
+            class={classes!("region", region_class(summary.color), split_class)}
             role="option"
             aria-selected={summary.is_shown.to_string()}
             title={description}
@@ -69,6 +73,14 @@ pub(super) fn RegionSegment(RegionSegmentProps { summary }: &RegionSegmentProps)
                 </span>
                 <span class="region__status">{ status }</span>
             </div>
+            if let Some(SplitPhase::Pending(key)) = &summary.split {
+                <span class="region__cut" data-testid="split-mark">
+                    { t.t(match key {
+                        Some(key) => message!("cell-split", key = key.as_str()),
+                        None => message!("region-split"),
+                    }) }
+                </span>
+            }
         </div>
     }
 }
