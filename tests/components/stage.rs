@@ -92,6 +92,14 @@ async fn client_shows_latest_operation() {
 }
 
 #[wasm_bindgen_test]
+async fn click_on_client_opens_its_form() {
+    let mut page = Page::with_leader("stores=3").await;
+    page.click(&by("tab-events")).await;
+    page.click(&by("stage-client")).await;
+    assert!(page.has_element(&(by("client-key") + ":focus")));
+}
+
+#[wasm_bindgen_test]
 async fn scheduler_appears_when_it_is_down() {
     let mut page = Page::with_leader("stores=3").await;
     assert!(!page.has_element(&by("scheduler")));
@@ -121,7 +129,7 @@ async fn leader_counts_acknowledgments_of_a_write() {
         })
         .await;
     let count = format!(".store-label[data-store='{}'] {}", leader.get(), by("count"));
-    assert_eq!(page.text(&count), format!("#{index}: 2/5"), "the label is narrow");
+    assert_eq!(page.text(&count), "2 of 5 acks", "the label is narrow");
     let store = format!("{}[data-store='{}']", by("store"), leader.get());
     assert!(page.text(&store).contains(&format!("entry {index}: 2 of 5 confirmed")));
 }

@@ -172,6 +172,8 @@ mod chromium {
             let aspect: f64 = page.eval(READ_RING_ASPECT, &[]).await?;
             ensure!(aspect < 1.1, "the ring is flattened by {aspect}");
             ensure!(page.is_visible(&by("log-row").with("store", "5")).await?);
+            let script = "return document.querySelector('#logs thead').offsetHeight";
+            ensure!(page.eval::<u32>(script, &[]).await? > 0, "the logs have no indexes");
 
             page.click(&by("caption").inside("steps-open")).await?;
             page.wait_for_data(&by("past"), "moving", "false").await?;

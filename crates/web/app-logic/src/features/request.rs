@@ -49,6 +49,8 @@ pub(crate) enum Request {
     Send(Action, Purpose),
     /// Starts, pauses or steps the cluster, or changes the speed.
     Run(Run),
+    /// Pauses what is displayed, although the user has not asked for it.
+    Pause,
     /// Reads from the displayed cluster. The purpose decides which feature gets the answer.
     Query(Purpose, Query),
     /// Starts a job of the replay worker. It replaces a pending job with the same purpose.

@@ -44,6 +44,7 @@ impl Model {
             Request::Open(run, source) => session.open_run(run, source),
             Request::ShowSteps(steps, index) => session.show_steps(steps, index),
             Request::CloseSteps => session.close_steps(),
+            Request::Pause => session.pause_automatically(),
             Request::StopPlaying => session.stop_playing(),
             Request::StayPaused => session.set_resumes(false),
             Request::SetVisible(is_visible) => session.set_visible(is_visible),

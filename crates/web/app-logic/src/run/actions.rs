@@ -16,6 +16,7 @@ impl Session {
 
     /// Sends an action. The caller has checked [`Session::can_act`].
     pub(crate) fn act(&mut self, action: Action, purpose: Purpose) {
+        self.notices.retain(|notice| !notice.what.is_about_action());
         self.record_action(&action);
         let id = self.queries.add(purpose);
         self.pending.add(id, action.clone());

@@ -44,7 +44,7 @@ impl Session {
 #[cfg(test)]
 mod tests {
     use frames::action::Action;
-    use protocol::FromConductor;
+    use protocol::{FromConductor, Notice};
     use types::{
         admin::{AdminError, AdminId, AdminState},
         id::RegionId,
@@ -53,7 +53,7 @@ mod tests {
     };
 
     use super::*;
-    use crate::{Event, Model, commands::tests::open_page, fixtures::frame};
+    use crate::{Event, Model, Msg, commands::tests::open_page, fixtures::frame};
 
     fn frame_with_admin_request(now_us: u64, state: AdminState) -> Frame {
         let (region, key) = (RegionId::new(1), None);
@@ -67,6 +67,17 @@ mod tests {
             updated_at: VirtualTime::ZERO,
         });
         frame
+    }
+
+    #[test]
+    fn next_action_clears_failures_but_not_storage_errors() {
+        let mut page = open_page(frame(0));
+        let storage = PageNotice::Notice(Notice::StorageFailed { reason: String::new() });
+        page.session.notify(storage.clone());
+        assert_eq!(notice_count_after(&mut page, AdminState::Failed(AdminError::TimedOut)), 2);
+        page.update(Event::Msg(Msg::Act(Action::AddStore)), 0.0);
+        let notices: Vec<_> = page.session.notices.iter().map(|shown| &shown.what).collect();
+        assert_eq!(notices, [&storage]);
     }
 
     fn notice_count_after(page: &mut Model, state: AdminState) -> usize {

@@ -1,4 +1,5 @@
-//! Notifications that stay until the user closes them.
+//! Notifications. They stay until the user closes them, or for the result of an action, until the
+//! next action.
 
 use frames::{
     Frame,
@@ -13,7 +14,7 @@ use types::{
 
 use crate::run::{Session, setup::SetupError};
 
-/// A notice that stays until the user closes it.
+/// An open notice.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ShownNotice {
     /// The id of the notice, which does not change when other notices are closed.
@@ -64,6 +65,14 @@ impl PageNotice {
             Self::Notice(Notice::StorageFailed { reason }) => Some(reason),
             _ => None,
         }
+    }
+
+    /// Whether the notice only reports what became of an action.
+    pub(super) const fn is_about_action(&self) -> bool {
+        matches!(
+            self,
+            Self::Misuse(_) | Self::AdminFailed(_) | Self::Crashed(..) | Self::NotAllowed
+        )
     }
 
     #[must_use]

@@ -14,6 +14,8 @@ pub(crate) struct TimeControl {
     pending: PendingSpeed,
     /// The event at which virtual time pauses next.
     awaited: Option<Until>,
+    /// Whether the page, and not the user, has asked for the latest pause.
+    is_automatic_pause: bool,
     /// Whether the embed is out of view, or its tab is hidden.
     is_hidden: bool,
     /// What to request once the embed is visible again. A newer request replaces it.
@@ -55,6 +57,19 @@ impl Session {
             self.run(Run::Pause);
         }
         was_running
+    }
+
+    /// Pauses the cluster although the user has not asked for it. The caption then says so.
+    pub(crate) fn pause_automatically(&mut self) {
+        self.stop_playing();
+        if self.pause_cluster() {
+            self.time.is_automatic_pause = true;
+        }
+    }
+
+    /// Whether the displayed cluster has paused by itself.
+    pub(crate) fn is_paused_automatically(&self) -> bool {
+        self.time.is_automatic_pause && self.is_present() && !self.is_running()
     }
 
     /// The speed that the user has chosen.
@@ -109,6 +124,7 @@ impl Session {
             Run::Play | Run::Pause | Run::Until(_) => {
                 time.pending.running = Some(run != Run::Pause);
                 time.awaited = if let Run::Until(until) = run { Some(until) } else { None };
+                time.is_automatic_pause = time.awaited.is_some();
                 time.deferred = None;
             }
             Run::Speed(_) | Run::AutoSpeed => {

@@ -6,7 +6,7 @@ use super::{Caption, Offer, Tone, damage};
 use crate::{
     Page,
     features::checks::verdicts::invariant_key,
-    run::{Phase, WaypointText},
+    run::{Phase, Session, WaypointText},
     text::Message,
 };
 
@@ -25,7 +25,7 @@ impl Caption {
             return Self::authored(None, &page.appearance.text(&lesson.text).replace('`', ""));
         }
         if let Some(damage) = session.visible_damage() {
-            return damage::describe(damage, frame);
+            return damage::describe(damage, frame).noting_pause(session);
         }
         if let Some(violation) = session.pausing_violation()
             && !page.bugs.is_guessing(session)
@@ -63,7 +63,16 @@ impl Caption {
                 matches!(offer, Offer::Restart(_) | Offer::Heal | Offer::StartOver { .. })
             });
         }
-        caption
+        caption.noting_pause(session)
+    }
+
+    /// A pause that the user has not asked for would look like a hang. It goes into the title,
+    /// because the details may not fit.
+    fn noting_pause(self, session: &Session) -> Self {
+        if !session.is_paused_automatically() {
+            return self;
+        }
+        Self { title: message!("caption-paused-title", title = self.title), ..self }
     }
 
     /// The author's first sentence is the title.

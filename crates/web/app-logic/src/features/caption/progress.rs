@@ -12,13 +12,26 @@ use super::{Caption, report::Report, snapshot, store_message};
 use crate::text::{Message, format::join_stores};
 
 impl Report<'_> {
-    /// The title says what the request does, and one sentence says how. The picture shows how far
+    /// The title says what the request does, and the details say how. The picture shows how far
     /// it has come.
     pub(super) fn describe_progress(self) -> Caption {
         if self.is_waiting() {
             return self.describe_goal().detail(message!("caption-request-waiting"));
         }
-        self.describe_goal().details(self.method().map(Message::new))
+        self.describe_goal().details(self.describe_probe()).details(self.method().map(Message::new))
+    }
+
+    /// Explains the probe entry with which the removal of a voter begins.
+    fn describe_probe(self) -> Option<Message> {
+        let before = self.before();
+        let region = before.region.as_ref()?;
+        let mut voters = region.peers.iter().filter(|peer| !before.learners.contains(&peer.id));
+        let removes_voter = match AdminGoal::of(self.action(), region)? {
+            AdminGoal::NoPeer(store) => voters.any(|voter| voter.store == store),
+            AdminGoal::Voters(new) => voters.any(|voter| !new.contains(&voter.store)),
+            _ => false,
+        };
+        removes_voter.then(|| message!("caption-probe"))
     }
 
     fn describe_goal(self) -> Caption {

@@ -4,7 +4,7 @@ mod view;
 
 use frames::Frame;
 use protocol::{
-    OtherRun, ReplayJob, Run,
+    OtherRun, ReplayJob,
     challenge::{ChallengeVerdict, Damage, Judgment, file_address},
     lesson::GoalResult,
 };
@@ -180,7 +180,7 @@ fn decide(verdict: ChallengeVerdict, session: &Session, requests: &mut Requests)
     };
     // The result stays on the stage. Without damage, an embed leaves that to its host page.
     if evidence.is_some() || !session.setup.embed {
-        requests.push(Request::Run(Run::Pause));
+        requests.push(Request::Pause);
     }
     if let Some(msg) = evidence {
         requests.push(msg);

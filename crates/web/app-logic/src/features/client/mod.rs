@@ -133,6 +133,8 @@ pub struct ClientForm {
     pub replica: Option<(StoreId, Consistency)>,
     /// Why the last command was rejected.
     pub error: Option<Misuse>,
+    /// Whether the form is to take the focus once it is rendered.
+    pub wants_focus: bool,
     /// The values in the workload dialog.
     pub workload: Workload,
 }
@@ -149,6 +151,7 @@ impl Default for ClientForm {
             via: None,
             replica: None,
             error: None,
+            wants_focus: false,
             workload: Workload::default(),
         }
     }

@@ -6,6 +6,7 @@ use crate::{
     features::{
         client::{ClientForm, CommandKind, Field},
         request::{Context, Request, Requests},
+        side_panel::{SidePanelMsg, Tab},
     },
     run::queries::Purpose,
 };
@@ -13,6 +14,10 @@ use crate::{
 /// A user action in the client form.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ClientMsg {
+    /// Shows the form, and moves the focus to it.
+    Open,
+    /// The form has received the focus.
+    Focused,
     /// Sets the text of a form field.
     Edit(Field, String),
     /// Sends a request.
@@ -28,6 +33,11 @@ pub enum ClientMsg {
 impl ClientForm {
     pub(crate) fn update(&mut self, msg: ClientMsg, context: &Context, requests: &mut Requests) {
         match msg {
+            ClientMsg::Open => {
+                self.wants_focus = true;
+                requests.push(SidePanelMsg::Open(Tab::Data));
+            }
+            ClientMsg::Focused => self.wants_focus = false,
             ClientMsg::Edit(field, text) => {
                 self.edit(field, text);
                 self.error = None;

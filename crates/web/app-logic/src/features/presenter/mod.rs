@@ -57,7 +57,7 @@ impl Presenter {
             },
             PresenterMsg::Advanced => {
                 if self.until.take_if(|until| newest() > Some(*until)).is_some() {
-                    requests.push(Request::Run(Run::Pause));
+                    requests.push(Request::Pause);
                 }
             }
         }

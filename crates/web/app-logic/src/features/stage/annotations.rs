@@ -13,7 +13,7 @@ use super::{
 
 const LINE_HEIGHT: f64 = 18.0;
 const MENU_BUTTON_SIZE: f64 = 26.0;
-const COUNT_WIDTH: f64 = 60.0;
+const COUNT_WIDTH: f64 = 84.0;
 /// Room for "no quorum" in its pill.
 const VERDICT_WIDTH: f64 = 84.0;
 const GROUP_LABEL_REACH: f64 = 240.0;

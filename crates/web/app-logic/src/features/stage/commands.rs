@@ -270,6 +270,7 @@ mod tests {
         let selected = key(&message(1, 0, 0));
         let effects = model.update(Event::Msg(Msg::Message(MessageMsg::Select(selected))), 0.0);
         assert!(effects.contains(&Effect::send(ToConductor::Run(Run::Pause))));
+        assert!(model.session.is_paused_automatically());
         assert!(HOLD.on(selected).availability(&model).is_ok());
         let next = protocol::FromConductor::Frame(Box::new(paused_frame(Vec::new())));
         model.update(Event::Conductor(Box::new(next)), 1.0);

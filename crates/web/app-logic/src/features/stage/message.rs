@@ -11,7 +11,6 @@ use crate::{
     cluster::messages::{MessageKey, key},
     commands::Handling,
     features::{
-        playback::PlayerMsg,
         request::{Context, Request, Requests},
         stage::{InspectedMessage, commands::message_actions},
     },
@@ -35,9 +34,9 @@ pub enum MessageMsg {
 /// The selected message is the open menu, so this feature has no state of its own.
 pub(crate) fn update_message(msg: MessageMsg, context: &Context, requests: &mut Requests) {
     match msg {
-        MessageMsg::Select(message) => select_message(Some(message), context, requests),
+        MessageMsg::Select(message) => select_message(Some(message), requests),
         MessageMsg::SelectAdjacent { next } => {
-            select_message(adjacent_message(context, next), context, requests);
+            select_message(adjacent_message(context, next), requests);
         }
         MessageMsg::Handle(message, handling) => {
             let actions = message_actions(context.session, message, handling).unwrap_or_default();
@@ -69,11 +68,9 @@ fn delivery_condition(session: &Session, message: MessageKey) -> Option<Until> {
 }
 
 /// Opens the menu of a message, and pauses so that the message is not delivered meanwhile.
-fn select_message(message: Option<MessageKey>, context: &Context, requests: &mut Requests) {
+fn select_message(message: Option<MessageKey>, requests: &mut Requests) {
     requests.push(Request::Overlay(message.map(Overlay::MessageMenu)));
-    if context.session.is_running() {
-        requests.push(PlayerMsg::PlayOrPause);
-    }
+    requests.push(Request::Pause);
 }
 
 /// The message of the shown region that is due directly after or before the selected one. Wraps

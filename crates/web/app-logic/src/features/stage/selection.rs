@@ -7,7 +7,10 @@ use super::{Prompt, Scene, Shape, Subjects};
 use crate::{
     Page,
     cluster::messages::MessageKey,
-    features::{guide, side_panel::Tab, stage::message::selected_message},
+    features::{
+        embed::Figure, guide, lessons::shows_lesson, side_panel::Tab,
+        stage::message::selected_message,
+    },
 };
 
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -17,6 +20,8 @@ pub struct Selection {
     pub message: Option<MessageKey>,
     pub prompt: Option<Prompt>,
     pub can_edit_links: bool,
+    /// Whether the page has a client form that a click on the client can open.
+    pub has_client_form: bool,
 }
 
 impl Selection {
@@ -27,9 +32,17 @@ impl Selection {
             store: page.session.selected().filter(|_| !is_following_guide(page)),
             message: selected_message(page.overlay.as_ref()),
             can_edit_links: prompt.is_none() && page.session.address.allows(Permission::Messages),
+            has_client_form: has_client_form(page),
             prompt,
         }
     }
+}
+
+fn has_client_form(page: &Page) -> bool {
+    if page.presenter.on || shows_lesson(page) {
+        return false;
+    }
+    !page.session.setup.embed || Figure::new(page).has_side_panel
 }
 
 /// The page selects the leader by itself. A newcomer would take that mark for part of Raft.

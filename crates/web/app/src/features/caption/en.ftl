@@ -116,6 +116,7 @@ caption-voter-removed-unaware = { $store } left, but still has its data.
 caption-entry-lost = { $store } discarded the write { $entry }.
 caption-reloaded = The reload restarted every store from its disk.
 caption-request-waiting = It starts when the region has finished its earlier change or election.
+caption-probe = The leader first checks that the others can save, with a probe entry (our addition to Raft).
 caption-how-add = The change goes through the log, and then the new replica gets a snapshot.
 caption-how-move = The new replica joins and gets a snapshot before the old one leaves.
 caption-how-change = The change goes through the log, like a write.
@@ -135,6 +136,7 @@ caption-snapshot-for-compacted = { $store } was behind, and the leader had compa
 
 caption-action = Latest action: { $what }.
 caption-paused = Press play to continue.
+caption-paused-title = Paused: { $title }
 caption-crashed = { $store } crashed.
 caption-lost-memory = The store kept only what was on its disk.
 caption-restarted = { $store } restarted from its disk.

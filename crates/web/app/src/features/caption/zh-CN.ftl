@@ -112,6 +112,7 @@ caption-voter-removed-unaware = { $store } 离开了 Region，但尚未删除它
 caption-entry-lost = { $store } 丢弃了写入 { $entry }。
 caption-reloaded = 重新加载页面后，所有节点都从磁盘重启了。
 caption-request-waiting = 等该 Region 之前的变更或选举结束后，它才会开始。
+caption-probe = Leader 先用一条探测日志确认其他节点能够写盘（这是我们对 Raft 的补充）。
 caption-how-add = 变更先写入日志，随后新副本会收到快照。
 caption-how-move = 新副本先加入并收到快照，旧副本随后才离开。
 caption-how-change = 变更和写入一样要经过日志。
@@ -131,6 +132,7 @@ caption-snapshot-for-compacted = { $store } 落后了，而 Leader 已把日志�
 
 caption-action = 最近的操作：{ $what }。
 caption-paused = 按播放继续。
+caption-paused-title = 已暂停：{ $title }
 caption-crashed = { $store } 宕机了。
 caption-lost-memory = 该节点只保留了磁盘上的内容。
 caption-restarted = { $store } 已从磁盘重启。

@@ -9,6 +9,8 @@ use app_logic::{
 };
 use i18n::{Key, key};
 use ui::{self, Button, Choice, Select, Variant, browser};
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
 use crate::hooks::{use_dispatch, use_selector, use_translation};
@@ -22,6 +24,7 @@ pub(super) fn Form() -> Html {
     // Many challenges are about reaching a certain store, so that option is not hidden there.
     let is_challenge = *use_selector(|page| ChallengeView::new(page).is_some());
     let shows_more = use_state(|| has_options);
+    let form = use_requested_focus();
 
     let onsubmit = dispatch.callback(|event: SubmitEvent| {
         event.prevent_default();
@@ -33,7 +36,7 @@ pub(super) fn Form() -> Html {
     };
     html! {
         <form class="client__form" autocomplete="off" aria-label={t.t(key!("client-title"))}
-            {onsubmit}>
+            ref={form} {onsubmit}>
             <div class="client__row">
                 <TextInput field={Field::Key} test_id="client-key" />
                 <TextInput field={Field::Value} test_id="client-value" />
@@ -60,6 +63,24 @@ pub(super) fn Form() -> Html {
             }
         </form>
     }
+}
+
+/// Returns a reference to the form, whose first field takes the focus when the model asks for it.
+#[hook]
+fn use_requested_focus() -> NodeRef {
+    let dispatch = use_dispatch();
+    let form = use_node_ref();
+    let wants_focus = *use_selector(|page| page.client.wants_focus);
+    use_effect_with((form.clone(), wants_focus), move |(form, wants_focus)| {
+        if *wants_focus
+            && let Some(form) = form.cast::<Element>()
+            && let Ok(Some(field)) = form.query_selector("input")
+        {
+            field.unchecked_into::<HtmlElement>().focus().ok();
+            dispatch.send(ClientMsg::Focused);
+        }
+    });
+    form
 }
 
 #[function_component]

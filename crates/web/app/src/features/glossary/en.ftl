@@ -78,6 +78,7 @@ glossary-log-next = The next entry that the leader will send to the follower.
     .source = Raft figure 2: nextIndex · Progress.Next
 glossary-entry-no-op = An empty entry that a new leader appends. Committing it also commits all earlier entries.
     .source = Raft §8 · no-op entry
+glossary-entry-probe = An entry without effect. Before a leader removes or promotes a voter, it checks with one that the others can save entries. This is our addition: neither the Raft paper nor TinyKV has it.
 glossary-entry-conf-change = Adds or removes a replica. Like any entry, it needs a quorum to commit.
     .source = Raft §6 · EntryConfChange
 glossary-field-process = Whether the store is running, slow, paused or crashed.

@@ -78,6 +78,7 @@ glossary-log-next = Leader 接下来从此条目开始发送给 Follower。
     .source = Raft figure 2: nextIndex · Progress.Next
 glossary-entry-no-op = 新 Leader 会追加这个空条目。它一旦提交，之前的所有条目也随之提交。
     .source = Raft §8 · no-op entry
+glossary-entry-probe = 不产生任何效果的条目。Leader 在移除或提升投票者之前，用它确认其他节点能够保存条目。这是我们的补充，Raft 论文和 TinyKV 中都没有。
 glossary-entry-conf-change = 添加或移除一个副本。它与其他条目一样需要多数派。
     .source = Raft §6 · EntryConfChange
 glossary-field-process = 节点是在运行、响应慢、已暂停还是已宕机。

@@ -22,7 +22,7 @@ entry-conf-change = membership change
 entry-prepare-merge = PrepareMerge into { $region }
 entry-commit-merge = CommitMerge of { $region }
 entry-rollback-merge = RollbackMerge
-entry-probe = probe: checks which voters can save entries
+entry-probe = probe entry
 
 log-heading = Logs
 log-title-of = Logs of { $region }

@@ -19,7 +19,7 @@ entry-conf-change = 成员变更
 entry-prepare-merge = PrepareMerge：准备并入 { $region }
 entry-commit-merge = CommitMerge：并入 { $region }
 entry-rollback-merge = RollbackMerge：回滚合并
-entry-probe = 探测：检查哪些投票者能保存日志
+entry-probe = 探测日志
 
 log-heading = 日志
 log-title-of = { $region } 的日志

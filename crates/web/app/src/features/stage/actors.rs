@@ -4,7 +4,10 @@ use std::rc::Rc;
 
 use app_logic::{
     Msg, Overlay,
-    features::stage::{Actor, ClientScene, Layout, SchedulerScene, path_data},
+    features::{
+        client::ClientMsg,
+        stage::{Actor, ClientScene, Layout, SchedulerScene, path_data},
+    },
     text::variants,
 };
 use i18n::key;
@@ -21,13 +24,14 @@ pub const SCHEDULER_ID: &str = "scheduler";
 pub(super) struct ActorsProps {
     pub layout: Rc<Layout>,
     pub client: Option<ClientScene>,
+    pub has_client_form: bool,
     pub scheduler: Option<SchedulerScene>,
     pub onaction: Callback<Msg>,
 }
 
 #[function_component]
 pub(super) fn Actors(props: &ActorsProps) -> Html {
-    let ActorsProps { layout, client, scheduler, onaction } = props;
+    let ActorsProps { layout, client, scheduler, onaction, .. } = props;
     let t = use_translation();
     let lines: String = [
         (Actor::Client, client.as_ref().and_then(|client| client.target)),
@@ -46,8 +50,10 @@ pub(super) fn Actors(props: &ActorsProps) -> Html {
                 <path class="actor__line" d={lines} />
             </svg>
             if let Some(client) = client {
-                <div class={class.clone()} style={layout.client.style()} data-testid="stage-client"
-                    role="group" aria-label={t.t(key!("stage-client"))}>
+                <button type="button" class={class.clone()} style={layout.client.style()}
+                    data-testid="stage-client" disabled={!props.has_client_form}
+                    title={props.has_client_form.then(|| t.t(key!("stage-client-open")))}
+                    onclick={onaction.reform(|_| ClientMsg::Open.into())}>
                     <Icon name="client" class="actor__icon" />
                     <span class="actor__title" title={client.operation.clone()}>
                         { client.operation.clone().unwrap_or_else(|| t.t(key!("stage-client"))) }
@@ -57,10 +63,10 @@ pub(super) fn Actors(props: &ActorsProps) -> Html {
                             { t.translate(status) }
                         </span>
                     }
-                </div>
+                </button>
             }
             if let Some(scheduler) = scheduler {
-                <button type="button" id={SCHEDULER_ID} class={classes!(class, "actor--scheduler")}
+                <button type="button" id={SCHEDULER_ID} {class}
                     style={layout.scheduler.style()} aria-haspopup="dialog"
                     title={t.translate(&scheduler.status)} data-testid="scheduler"
                     data-status={variants::process_state_name(&scheduler.process)}

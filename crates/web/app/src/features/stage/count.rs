@@ -6,8 +6,11 @@ use app_logic::{
     cluster::count::{Count, Counted},
     features::stage::{Annotations, Layout, StoreScene},
 };
+use i18n::{key, message};
 use ui::Icon;
 use yew::prelude::*;
+
+use crate::hooks::use_translation;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct StoreCountsProps {
@@ -41,21 +44,26 @@ pub(super) struct CountPillProps {
 /// Renders nothing during joint consensus, whose panel has both voter sets.
 #[function_component]
 pub(super) fn CountPill(CountPillProps { count }: &CountPillProps) -> Html {
+    let t = use_translation();
     if count.outgoing.is_some() {
         return Html::default();
     }
     let is_committed = matches!(count.of, Counted::Committed(_));
+    // A bare ratio on a leader would read as its votes.
+    let key = match count.of {
+        Counted::Votes(_) => key!("store-votes"),
+        Counted::Acks(_) => key!("store-count-acks"),
+        Counted::Committed(_) => key!("store-count"),
+    };
+    let text = message!(key, count = count.voters.count(), voters = count.voters.voters.len());
     html! {
         <span class={classes!("count", is_committed.then_some("stage__committed"))}
             data-testid="count">
-            // A bare ratio on a leader would read as its votes.
-            if let Counted::Acks(index) = count.of {
-                { format!("#{index}: ") }
-            } else if is_committed {
+            if is_committed {
                 <Icon name="check" />
             }
             if count.explains_result() {
-                { count.voters.ratio() }
+                { t.t(text) }
             }
         </span>
     }

@@ -95,9 +95,12 @@ links-of = all of { $store }
 stage-stores = Stores
 stage-messages = Messages in flight
 stage-client = Client
+stage-client-open = Open the client’s form
 
 store-menu = Actions for { $store }
 store-term = term { $term }
+store-count = { $count } of { $voters }
+store-count-acks = { $count } of { $voters } acks
 role-none = No replica
 role-elsewhere = Other regions
 store-votes = { $count } of { $voters } votes

@@ -79,6 +79,7 @@ pub fn StageView(props: &StageViewProps) -> Html {
                 }
                 if !(has_prompt && layout.has_actors_in_footer()) {
                     <Actors layout={&layout} client={scene.client.clone()}
+                        has_client_form={selection.has_client_form}
                         scheduler={scene.scheduler.clone()} onaction={&onaction} />
                 }
                 <Stores layout={&layout} stores={scene.stores.clone()} selection={selection}
@@ -86,11 +87,11 @@ pub fn StageView(props: &StageViewProps) -> Html {
                 <GroupLabels subjects={&subjects} annotations={&annotations}
                     lone_counters={scene.lone_counters()} />
                 <LinkLabels subjects={&subjects} annotations={&annotations} />
+                <MotionCanvas layout={&layout} annotations={&annotations} stage={&root}
+                    traffic={&scene.traffic} onaction={(!has_prompt).then(|| onaction.clone())} />
                 if let Some((joint, slot)) = scene.joint.clone().zip(annotations.joint) {
                     <JointPanel {joint} {slot} />
                 }
-                <MotionCanvas layout={&layout} annotations={&annotations} stage={&root}
-                    traffic={&scene.traffic} onaction={(!has_prompt).then(|| onaction.clone())} />
                 if let Some(prompt) = selection.prompt.clone() {
                     <ToolPrompt {prompt} rect={layout.footer} onaction={&onaction} />
                 } else {

@@ -95,9 +95,12 @@ links-of = { $store } 的全部
 stage-stores = 节点
 stage-messages = 传输中的消息
 stage-client = 客户端
+stage-client-open = 打开客户端表单
 
 store-menu = { $store } 的操作
 store-term = 任期 { $term }
+store-count = { $count }/{ $voters }
+store-count-acks = { $count }/{ $voters } 已确认
 role-none = 无副本
 role-elsewhere = 其他 Region
 store-votes = { $count }/{ $voters } 票

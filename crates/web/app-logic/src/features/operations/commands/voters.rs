@@ -87,7 +87,10 @@ mod tests {
             tests::open_page,
         },
         features::glossary::{CommitStatus, explain_entry},
+        features::{caption::Caption, playback::PlayerMsg},
         fixtures::frame,
+        testing::receive_frame,
+        text::english,
     };
 
     const fn store_ids<const N: usize>(ids: [u64; N]) -> [StoreId; N] {
@@ -162,6 +165,21 @@ mod tests {
         };
         assert!(effects.iter().any(pauses), "{effects:?}");
         assert_eq!(model.stage.partition.tool, Tool::Select);
+
+        let title = |model: &Model| english().translate(&Caption::narrate(model).title);
+        assert!(!title(&model).starts_with("Paused"));
+        // The first frame may be from before the request.
+        for _ in 0..2 {
+            let mut paused = frame_with_three_voters(None);
+            paused.pace.running = false;
+            receive_frame(&mut model, paused);
+        }
+        assert!(title(&model).starts_with("Paused: "), "{}", title(&model));
+        // The user's own pause needs no explanation.
+        for _ in 0..2 {
+            model.update(Event::Msg(PlayerMsg::PlayOrPause.into()), 0.0);
+            assert!(!title(&model).starts_with("Paused"));
+        }
     }
 
     #[test]
