@@ -111,9 +111,17 @@ impl Catalog {
         occurrences
     }
 
-    /// Finds the symptoms whose name, samples or description contain every word of `input`.
+    /// Finds the symptoms whose name, samples or description contain every word of `input`, and
+    /// then those with a cause that does.
     pub(crate) fn search_keywords(&self, input: &Input) -> Vec<&Symptom> {
-        self.symptoms.iter().filter(|symptom| symptom.has_keywords(input)).collect()
+        let (mut found, others): (Vec<_>, Vec<_>) =
+            self.symptoms.iter().partition(|symptom| symptom.has_keywords(input));
+        found.extend(
+            others
+                .into_iter()
+                .filter(|symptom| symptom.causes.iter().any(|cause| cause.has_keywords(input))),
+        );
+        found
     }
 
     pub(crate) fn test_groups(&self, lang: Lang) -> Vec<TestGroup> {
@@ -125,6 +133,11 @@ impl Catalog {
             })
             .collect()
     }
+}
+
+fn has_all_words(text: &str, input: &Input) -> bool {
+    let text = text.to_ascii_lowercase();
+    input.lower.split_whitespace().all(|word| text.contains(word))
 }
 
 impl PossibleCause {
@@ -145,6 +158,12 @@ impl PossibleCause {
             tests: reference.tests.clone(),
             needs: reference.needs.clone(),
         })
+    }
+
+    fn has_keywords(&self, input: &Input) -> bool {
+        let CauseEntry { title, check, fix, code, .. } = &self.entry;
+        let texts = [title, &self.clue, check, fix].map(|text| format!("{}\n{}", text.en, text.zh));
+        has_all_words(&format!("{}\n{code}", texts.join("\n")), input)
     }
 
     pub(crate) fn fit(&self, test: &Test) -> Fit {
@@ -185,9 +204,8 @@ impl Symptom {
 
     fn has_keywords(&self, input: &Input) -> bool {
         let SymptomEntry { id, samples, meaning, .. } = &self.entry;
-        let text = format!("{id}\n{}\n{}\n{}", samples.join("\n"), meaning.en, meaning.zh)
-            .to_ascii_lowercase();
-        input.lower.split_whitespace().all(|word| text.contains(word))
+        let text = format!("{id}\n{}\n{}\n{}", samples.join("\n"), meaning.en, meaning.zh);
+        has_all_words(&text, input)
     }
 
     /// Whether the injected bug `bug` simulates one of the causes.

@@ -220,14 +220,15 @@ fn prose_and_unrelated_output_do_not_match() {
 fn keywords_filter_the_catalog() {
     for (text, symptom) in [
         ("request timeout", "request-timeout"),
+        // The symptoms that have the word only in a cause follow.
         ("pendingConfIndex", "pending-change"),
         ("removed peer comes back", "removed-peer-returns"),
         ("被移除的 peer 又回来了", "removed-peer-returns"),
     ] {
         let answer = lookup(text, None);
         assert_eq!(
-            (answer.outcome, symptom_ids(&answer)),
-            (MatchQuality::Keywords, vec![symptom]),
+            (answer.outcome, symptom_ids(&answer)[0]),
+            (MatchQuality::Keywords, symptom),
             "{text}"
         );
     }

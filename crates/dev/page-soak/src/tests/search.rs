@@ -132,7 +132,8 @@ fn titles_come_before_texts() {
     assert_eq!(hits[0].id, "lesson-client-retries");
     let first_text = hits.iter().position(|hit| hit.group == key!("search-in-text"));
     let texts = &hits[first_text.expect("a text has the word")..];
-    assert!(texts.iter().all(|hit| hit.group == key!("search-in-text")));
+    let later_groups = [key!("search-in-text"), key!("course-title"), key!("finder-title")];
+    assert!(texts.iter().all(|hit| later_groups.contains(&hit.group)));
     assert!(texts.iter().any(|hit| hit.id == "setting-sessions"));
 }
 
@@ -207,4 +208,31 @@ fn long_input_is_cut_off_or_taken_for_test_output() {
     assert_eq!(browser.page.search.text.chars().count(), MAX_QUERY_CHARS);
     assert!(is_test_output("--- FAIL: TestBasicAgree3B\n    one(100) failed"));
     assert!(!is_test_output("joint consensus\n"));
+}
+
+#[test]
+fn cause_in_the_catalog_is_found() {
+    for lang in Lang::ALL {
+        let hits = hits(&mut open_search(), lang, "regionRanges");
+        assert_eq!(hits[0].group, key!("finder-title"), "{hits:?}");
+        assert!(hits[0].excerpt.contains("storeMeta.regionRanges"), "{hits:?}");
+    }
+    let hits = hits(&mut open_search(), Lang::Zh, "键范围表");
+    assert!(hits.iter().any(|hit| hit.group == key!("finder-title")), "{hits:?}");
+}
+
+#[test]
+fn lessons_come_first_unless_the_query_is_a_test_or_an_error() {
+    for (lang, query, group) in [
+        (Lang::En, "snapshot", key!("lessons-title")),
+        (Lang::Zh, "快照", key!("lessons-title")),
+        (Lang::En, "learner", key!("search-glossary")),
+        (Lang::En, "probe", key!("search-glossary")),
+        (Lang::Zh, "探测", key!("search-glossary")),
+        (Lang::En, "TestSnapshot", key!("course-title")),
+        (Lang::En, "request timeout", key!("finder-title")),
+        (Lang::Zh, "request timeout", key!("finder-title")),
+    ] {
+        assert_eq!(hits(&mut open_search(), lang, query)[0].group, group, "{query}");
+    }
 }

@@ -4,9 +4,9 @@ use std::collections::HashSet;
 
 use i18n::{Key, key};
 use protocol::{BUILT_IN_SCENARIOS, OtherRun};
-use symptoms::MatchQuality;
+use symptoms::{Answer, Found, MatchQuality};
 
-use super::{SearchMsg, TextHits, Words, command_score, match_score};
+use super::{SearchMsg, TextHits, Words, command_score, is_test_output, match_score};
 use crate::{
     Msg, Page,
     commands::{self, Command, all_commands},
@@ -51,21 +51,24 @@ pub fn search(page: &Page, locale: &Locale, texts: &TextHits) -> Vec<Hit> {
     if query.text.is_empty() {
         return query.rank(query.suggested_commands());
     }
-    let mut hits = query.rank(query.all_commands());
-    hits.truncate(MAX_COMMANDS);
     // Scenarios and course tests open another run, which an embed cannot do.
     let can_open_runs = !page.session.setup.embed;
     let (named, described): (Vec<_>, Vec<_>) =
         query.scenarios().filter(|_| can_open_runs).partition(|hit| query.matches(&hit.title));
+    let (settings, mut hits): (Vec<_>, Vec<_>) =
+        texts.titles.iter().cloned().partition(|hit| hit.group == key!("settings-title"));
+    hits.extend(query.rank(query.all_commands()).into_iter().take(MAX_COMMANDS));
     hits.extend(named.into_iter().map(|hit| Hit { excerpt: String::new(), ..hit }));
     hits.extend(query.step_notes().take(MAX_NOTES));
-    hits.extend(query.course_tests().filter(|_| can_open_runs).take(MAX_TESTS));
-    hits.extend(texts.titles.iter().cloned());
-    hits.extend(query.symptoms());
+    hits.extend(settings);
     hits.extend(texts.mentions.iter().cloned());
     let words = Words::new(query.text);
     let described = described.into_iter().filter(|hit| words.are_in(&[&hit.excerpt]));
     hits.extend(described.map(|hit| Hit { group: key!("search-in-text"), ..hit }));
+
+    let tests = query.course_tests().filter(|_| can_open_runs).take(MAX_TESTS);
+    let position = if query.is_test_or_error() { 0 } else { hits.len() };
+    hits.splice(position..position, tests.chain(query.symptoms(&words)));
     hits
 }
 
@@ -78,6 +81,28 @@ struct Query<'a> {
 impl Query<'_> {
     fn matches(&self, text: &str) -> bool {
         match_score(self.text, text).is_some()
+    }
+
+    /// The finder's answer, unless it is for an earlier query.
+    fn answer(&self) -> Option<&Answer> {
+        let finder = &self.page.finder;
+        finder.answer.as_deref().filter(|_| finder.text.trim() == self.text)
+    }
+
+    /// Whether the query looks like the name of a test, or like a line of its output.
+    fn is_test_or_error(&self) -> bool {
+        self.text.to_ascii_lowercase().starts_with("test")
+            || is_test_output(self.text)
+            || self.answer().is_some_and(|answer| {
+                answer.outcome == MatchQuality::Match
+                    || answer.found.first().is_some_and(|symptom| self.quotes_line_of(symptom))
+            })
+    }
+
+    /// Whether the query is a phrase from the symptom's error line. One word is too common.
+    fn quotes_line_of(&self, symptom: &Found) -> bool {
+        let line: String = symptom.line.iter().map(|piece| piece.text.as_str()).collect();
+        self.text.contains(' ') && line.contains(self.text)
     }
 
     fn suggested_commands(&self) -> Vec<Command> {
@@ -188,10 +213,8 @@ impl Query<'_> {
     }
 
     /// If the user must choose a course first, returns one result that opens the finder.
-    fn symptoms(&self) -> Vec<Hit> {
-        let finder = &self.page.finder;
-        let Some(answer) = finder.answer.as_ref().filter(|_| finder.text.trim() == self.text)
-        else {
+    fn symptoms(&self, words: &Words) -> Vec<Hit> {
+        let Some(answer) = self.answer() else {
             return Vec::new();
         };
         let template = Hit { icon: "warn", ..Hit::in_group(key!("finder-title")) };
@@ -205,6 +228,7 @@ impl Query<'_> {
                     id: symptom.id.clone(),
                     title: symptom.meaning.replace('`', ""),
                     detail: course.name().to_owned(),
+                    excerpt: matching_cause(symptom, words).unwrap_or_default(),
                     msg: Some(SearchMsg::Symptom(position).into()),
                     ..template.clone()
                 })
@@ -218,6 +242,16 @@ impl Query<'_> {
             }],
         }
     }
+}
+
+/// The text of a cause that has the words, if the symptom's own description lacks them.
+fn matching_cause(symptom: &Found, words: &Words) -> Option<String> {
+    if words.are_in(&[&symptom.meaning]) {
+        return None;
+    }
+    let causes = symptom.causes.iter();
+    let mut texts = causes.flat_map(|cause| [&cause.title, &cause.sign, &cause.check, &cause.fix]);
+    texts.find(|text| words.are_in(&[text])).map(|text| text.replace('`', ""))
 }
 
 fn target_name(command: Command) -> String {
