@@ -22,6 +22,8 @@ fn schema_is_up_to_date() -> anyhow::Result<()> {
     let generator = SchemaSettings::draft07().into_generator();
     let mut schema = generator.into_root_schema_for::<Scenario>().to_value();
     schema["definitions"]["Line"]["examples"] = example_lines().into_iter().collect();
+    // Otherwise the order depends on whether another crate enables `preserve_order`.
+    schema.sort_all_objects();
     let mut mint = Mint::new(concat!(env!("CARGO_MANIFEST_DIR"), "/../../../www/scenarios"));
     writeln!(mint.new_goldenfile("schema.json")?, "{schema:#}")?;
     Ok(())
