@@ -5,6 +5,9 @@ use trace_check::Code;
 
 use crate::{Bug, BugTest, Cause, InconclusiveReason, Program, SearchProgress, part::TestOrder};
 
+/// A quoted message becomes part of a URL, whose length servers limit.
+const MAX_QUOTED_CHARS: usize = 200;
+
 /// Number of schedules listed for each test of a bug.
 const MAX_SCHEDULES_SHOWN: usize = 4;
 const MAX_TITLE_CHARS: usize = 80;
@@ -56,11 +59,12 @@ impl Bug {
 
     /// What `go test` prints for one of the course's tests, if nothing else is known about the bug.
     fn unexplained_output(&self, program: &Program) -> Option<String> {
-        if !matches!(self.cause, Cause::Failed { .. }) {
+        if !matches!(self.cause, Cause::Failed { .. } | Cause::TesterCheck(_)) {
             return None;
         }
         self.tests.iter().filter(|test| program.is_course_test(test.test)).find_map(|test| {
-            let message = test.reason.as_deref()?.lines().next()?;
+            let line = test.reason.as_deref()?.lines().next()?;
+            let message: String = line.chars().take(MAX_QUOTED_CHARS).collect();
             Some(format!("--- FAIL: {}\n{message}", program.test_name(test.test)?))
         })
     }

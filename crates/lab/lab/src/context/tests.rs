@@ -607,6 +607,10 @@ fn catalog_query_quotes_only_unexplained_failures_of_the_course() {
     let panic = panic_at(&[("tinykv/kv/test_raftstore.(*Cluster).Request", "cluster.go:83")]);
     let timeout = query("TestA", &panic.replace("panic: oh", "panic: request timeout"));
     assert_eq!(timeout.as_deref(), Some("--- FAIL: TestA\npanic: request timeout"));
+    let rpcs =
+        query("TestA", &format!("Fatal: too many RPCs {}\n--- FAIL: TestA\n", "9".repeat(500)));
+    let rpcs = rpcs.expect("no query");
+    assert!(rpcs.contains("too many RPCs") && rpcs.len() < 300, "{rpcs}");
     assert_eq!(query("TestGeneratedFaults2A", "Fatal: no\n--- FAIL: TestA\n"), None);
     assert_eq!(query("TestA", &student_panic()), None);
 }
