@@ -1,6 +1,10 @@
 //! Reports administrative requests that failed.
 
-use frames::{Frame, action::AdminOperation};
+use frames::{
+    Frame,
+    action::{Action, AdminOperation},
+};
+use types::store::AdminCommand;
 
 use crate::run::{Session, notices::PageNotice};
 
@@ -36,6 +40,12 @@ impl Session {
             self.notices.retain(|notice| !notice.what.is_failure_of(operation.id));
             if operation.state.error().is_some() && (is_shown || !is_correction) {
                 self.notify(PageNotice::AdminFailed(operation.clone()));
+                // The pause in the joint configuration would otherwise hit a later change.
+                if let Action::Admin { request, .. } = &operation.action
+                    && matches!(request.command, AdminCommand::ChangeVoters { .. })
+                {
+                    self.stop_awaiting();
+                }
             }
         }
     }
@@ -43,7 +53,6 @@ impl Session {
 
 #[cfg(test)]
 mod tests {
-    use frames::action::Action;
     use protocol::{FromConductor, Notice};
     use types::{
         admin::{AdminError, AdminId, AdminState},

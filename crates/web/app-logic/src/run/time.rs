@@ -67,6 +67,13 @@ impl Session {
         }
     }
 
+    /// Lets the cluster run on past the event at which it was going to pause.
+    pub(super) fn stop_awaiting(&mut self) {
+        if self.time.awaited.is_some() && self.is_cluster_running() {
+            self.run(Run::Play);
+        }
+    }
+
     /// Whether the displayed cluster has paused by itself.
     pub(crate) fn is_paused_automatically(&self) -> bool {
         self.time.is_automatic_pause && self.is_present() && !self.is_running()

@@ -80,6 +80,12 @@ pub fn describe_violation(
         Invariant::CommittedImmutable if with_index => key!("broke-committed"),
         Invariant::CurrentTermCommit if with_index => key!("broke-old-term"),
         Invariant::Monotonic if with_index => key!("broke-monotonic"),
+        Invariant::Order if with_index => key!("broke-order"),
+        Invariant::ReadSafety => key!("broke-read"),
+        Invariant::Progress => key!("broke-progress"),
+        Invariant::EpochConsistency => key!("broke-epoch"),
+        Invariant::RemovalPermanent => key!("broke-peer-id"),
+        Invariant::ServedInRange => key!("broke-range"),
         _ if with_index => key!("broke-at-entry"),
         // A check of a reply does not know its region.
         _ if violation.region == RegionId::ZERO => key!("broke-rule"),

@@ -41,7 +41,10 @@ pub fn is_violating(page: &Page, store: StoreId) -> bool {
 pub fn violated_index(session: &Session) -> Option<LogIndex> {
     let violation = session.visible_violation()?;
     let is_shown = session.cluster().region()?.id == violation.region;
-    (is_shown && violation.index > LogIndex::ZERO).then_some(violation.index)
+    // These report how far the store had come, and not an entry that is wrong.
+    let blames_entry =
+        !matches!(violation.invariant, Invariant::MembershipAgreement | Invariant::ReadSafety);
+    (is_shown && blames_entry && violation.index > LogIndex::ZERO).then_some(violation.index)
 }
 
 /// The number of voters that had persisted the entry at the time of the violation, and the

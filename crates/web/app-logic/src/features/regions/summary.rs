@@ -77,25 +77,42 @@ pub struct RegionSummary {
 pub enum SplitPhase {
     /// The region is about to split at this key, or at one that its leader chooses.
     Pending(Option<String>),
-    /// The latest action has split this region off its left neighbor.
+    /// A recent request has split this region off its left neighbor.
     Parted,
 }
 
 impl SplitPhase {
     fn of(frame: &Frame, region: &Region) -> Option<Self> {
+        Self::at_chosen_key(frame, region).or_else(|| Self::in_half(frame, region))
+    }
+
+    /// The key identifies the regions, whatever the user has done since.
+    fn at_chosen_key(frame: &Frame, region: &Region) -> Option<Self> {
+        frame.admin.iter().rev().find_map(|request| {
+            let AdminGoal::Split(Some(key)) = AdminGoal::of(&request.action, region)? else {
+                return None;
+            };
+            if key == region.start {
+                return request.state.error().is_none().then_some(Self::Parted);
+            }
+            let is_pending = request.state.is_pending() && region.contains(&key);
+            is_pending.then(|| Self::Pending(Some(truncate(&display_bytes(&key), MAX_KEY_CHARS))))
+        })
+    }
+
+    /// Without a key, only the latest action's record of the old range identifies the regions.
+    fn in_half(frame: &Frame, region: &Region) -> Option<Self> {
         let latest = frame.latest_action.as_ref()?;
         let parent = latest.before.region.as_ref()?;
-        let AdminGoal::Split(key) = AdminGoal::of(&latest.action, parent)? else {
+        let AdminGoal::Split(None) = AdminGoal::of(&latest.action, parent)? else {
             return None;
         };
         if region.id != parent.id {
             return parent.contains(&region.start).then_some(Self::Parted);
         }
         // The first store splits the region before the request is reported as done.
-        if region.end != parent.end || frame.latest_action_end().is_some() {
-            return None;
-        }
-        Some(Self::Pending(key.map(|key| truncate(&display_bytes(&key), MAX_KEY_CHARS))))
+        let is_pending = region.end == parent.end && frame.latest_action_end().is_none();
+        is_pending.then_some(Self::Pending(None))
     }
 }
 
@@ -163,4 +180,32 @@ pub fn describe_range(region: &Region) -> Message {
     };
     let (start, end) = truncated_bounds(region);
     message!(key, start, end)
+}
+
+#[cfg(test)]
+mod tests {
+    use frames::action::{Action, AdminOperation};
+    use types::{
+        admin::{AdminId, AdminState},
+        scheduler::OperatorRequest,
+    };
+
+    use super::*;
+
+    #[test]
+    fn split_stays_marked_after_another_action() {
+        let mut frame = crate::fixtures::frame_with_data(&[], &[]);
+        let mut region = frame.regions[0].region.clone();
+        let request = OperatorRequest::Split { region: region.id, key: Some("m".into()) };
+        frame.admin.push(AdminOperation {
+            id: AdminId::new(1),
+            action: Action::Operator { request },
+            state: AdminState::Pending,
+            updated_at: frame.now,
+        });
+        frame.latest_action = None;
+        assert_eq!(SplitPhase::of(&frame, &region), Some(SplitPhase::Pending(Some("m".into()))));
+        region.start = "m".into();
+        assert_eq!(SplitPhase::of(&frame, &region), Some(SplitPhase::Parted));
+    }
 }

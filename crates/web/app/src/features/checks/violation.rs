@@ -24,7 +24,11 @@ pub(super) fn Violation() -> Html {
     let Some(violation) = &*violation else {
         return Html::default();
     };
-    let subtitle = t.t(message!("verdict-at", at = format_seconds(violation.at.get())));
+    let at = format_seconds(violation.at.get());
+    let subtitle = t.t(match violation.hidden_event {
+        Some(_) => message!("verdict-later", at),
+        None => message!("verdict-at", at),
+    });
     html! {
         <Finding severity={Severity::Violation} title={t.t(violation.name)} {subtitle}
             test_id="verdict" kind="invariant">

@@ -139,6 +139,29 @@ mod tests {
     }
 
     #[test]
+    fn refused_voter_change_cancels_its_pause() {
+        use frames::action::AdminOperation;
+        use types::admin::{AdminError, AdminId, AdminState};
+
+        let mut model = open_page(frame_with_three_voters(None));
+        model.update(Event::Msg(Msg::Run(CHANGE_VOTERS.command())), 0.0);
+        press_key(&mut model, "4");
+        let action = change_voters_action(&model.session, &model.stage).expect("is available");
+        press_key(&mut model, "Enter");
+        let mut frame = frame_with_three_voters(None);
+        let state = AdminState::Failed(AdminError::TimedOut);
+        frame.admin.push(AdminOperation {
+            id: AdminId::new(1),
+            action,
+            state,
+            updated_at: frame.now,
+        });
+        let frame = protocol::FromConductor::Frame(Box::new(frame));
+        let effects = model.update(Event::Conductor(Box::new(frame)), 0.0);
+        assert!(effects.contains(&Effect::send(ToConductor::Run(Run::Play))), "{effects:?}");
+    }
+
+    #[test]
     fn voter_change_by_keyboard_pauses_in_joint_config() {
         let mut model = open_page(frame_with_three_voters(None));
         model.update(Event::Msg(Msg::Run(CHANGE_VOTERS.command())), 0.0);
