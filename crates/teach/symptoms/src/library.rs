@@ -158,7 +158,8 @@ impl<'a> Lookup<'a> {
         let outcome = if input.text.trim().is_empty() {
             MatchQuality::Empty
         } else if found.is_empty() {
-            if input.text.len() <= MAX_QUERY_BYTES {
+            // A test's name asks for that test's catalog, even if a cause mentions the test.
+            if input.text.len() <= MAX_QUERY_BYTES && sections.failed_test().is_none() {
                 let symptoms = catalog.search_keywords(input);
                 found =
                     symptoms.iter().map(|symptom| symptom.to_catalog_entry(None, lang)).collect();

@@ -46,19 +46,19 @@ fn active_injected_bugs(sim: &mut Sim) -> Vec<Option<String>> {
 }
 
 #[test]
-fn two_leaders_in_one_term_are_reported() {
+fn leader_without_majority_is_reported() {
     let mut sim = cluster_with_invariant_checks(SimulationConfig::without_faults(4));
     for id in store_ids(&sim) {
         set_injected_bug(&mut sim, id, Some("one_vote"));
     }
-    // Make the latency exceed the spread of the election timeouts, so that several stores campaign
-    // in the same term.
+    // Make the latency exceed the spread of the election timeouts, so that a store campaigns
+    // before any other vote can reach it.
     change_setting(&mut sim, "latency_ms_max", 900);
     change_setting(&mut sim, "latency_ms_min", 800);
     let found = sim.run_until_condition(60_000, |sim| sim.conductor().violation().is_some());
     assert!(found, "no violation was reported");
     let violation = sim.conductor().violation().cloned().expect("condition was met");
-    assert_eq!(violation.invariant.number(), 1, "{violation}");
+    assert_eq!(violation.invariant.number(), 18, "{violation}");
     assert_eq!(peer(&sim, violation.store).role, Role::Leader);
     assert!(violation.moment.event <= sim.conductor().event());
     let counts = sim.conductor().invariant_counts();
