@@ -397,16 +397,10 @@ impl Progress {
         self.forced.map_or(commit, |forced| commit.min(forced.index.prev()))
     }
 
-    /// Resumes replication if the follower's commit index shows that it has installed a forced
-    /// snapshot. Its acknowledgment does not show that if it already had the last entry.
-    pub(crate) fn finish_forced_snapshot(&mut self, follower_commit: LogIndex) -> bool {
-        let is_installed =
-            self.forced.is_some_and(|forced| forced.index <= follower_commit.min(self.matched));
-        if is_installed {
-            self.forced = None;
-            self.become_replicate(self.matched);
-        }
-        is_installed
+    /// Whether `follower_commit` shows that the snapshot in flight has arrived. Its acknowledgment
+    /// can be lost, and does not show that if the follower already had the last entry.
+    pub(crate) fn has_received_snapshot(&self, follower_commit: LogIndex) -> bool {
+        matches!(self.state, ProgressState::Snapshot { last: Some(last) } if last <= follower_commit)
     }
 
     /// Whether this follower needs a snapshot that the host has not provided yet.

@@ -324,9 +324,8 @@ impl Peer {
         let Some(at) = self.find_follower_position(from) else {
             return;
         };
-        if self.followers[at].finish_forced_snapshot(follower_commit) {
-            self.followers[at].request_append();
-            self.report_follower_progress(at);
+        if self.followers[at].has_received_snapshot(follower_commit) {
+            self.report_snapshot(from, true);
         }
         let follower = &mut self.followers[at];
         follower.mark_active();

@@ -123,6 +123,14 @@ mod leader_side {
     }
 
     #[test]
+    fn heartbeat_response_makes_up_for_lost_snapshot_ack() {
+        let mut node = leader_with_snapshot_in_flight();
+        step(&mut node, 2, 2, heartbeat_response(10, 10, 0));
+        let body = append(position(10, 1), vec![no_op(11, 2)], 11);
+        assert_eq!(drain_messages(&mut node), [message(1, 2, 2, body)]);
+    }
+
+    #[test]
     fn ack_of_older_snapshot_resumes_appends() {
         let mut node = leader_with_snapshot_in_flight();
         node.report_snapshot(peer(2), false);

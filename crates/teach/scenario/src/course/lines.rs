@@ -131,13 +131,6 @@ impl Runner {
             ["logs", "<=", max, "entries"] => {
                 self.check_log_sizes(parse_number(max)?, LogUnit::Entries)
             }
-            ["logs", "<=", max, "entries", "within", ms, "ms"] => {
-                let (max, end) = (parse_number(max)?, self.deadline_in_ms(parse_number(ms)?));
-                while self.check_log_sizes(max, LogUnit::Entries).is_err() && self.now() < end {
-                    self.sleep_ms(100)?;
-                }
-                self.check_log_sizes(max, LogUnit::Entries)
-            }
             ["logs", "<=", max, "bytes"] => {
                 self.check_log_sizes(parse_number(max)?, LogUnit::Bytes)
             }
