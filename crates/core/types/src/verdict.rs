@@ -65,7 +65,7 @@ pub enum Invariant {
     /// figure 2).
     PersistBeforePromise,
     /// R13: at most one membership change is in progress, old and new quorums intersect, and
-    /// learners never count toward a quorum (thesis, chapter 4).
+    /// only voters campaign (thesis, chapter 4).
     Membership,
     /// R14: a read sees everything that was committed when it began (thesis, section 6.4).
     ReadSafety,

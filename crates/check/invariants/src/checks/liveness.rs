@@ -119,7 +119,7 @@ fn check_data_matches_leader(
     Ok(())
 }
 
-/// Checks that the peer has left the joint configuration (R13).
+/// Checks that the peer has left the joint configuration.
 fn check_not_in_joint_config(replica: &Replica) -> CheckResult {
     match replica.applied_config.membership() {
         Some(membership) if membership.is_joint() => {
@@ -128,7 +128,7 @@ fn check_not_in_joint_config(replica: &Replica) -> CheckResult {
                 replica.peer,
                 format_members(membership)
             );
-            Err(replica.failure(Invariant::Membership, replica.commit, message))
+            Err(replica.failure(Invariant::Liveness, replica.commit, message))
         }
         _ => Ok(()),
     }
@@ -291,7 +291,7 @@ mod tests {
             ..conf_with_voters(&[1, 2])
         };
         cluster.change_membership(1, &[2, 3], &joint);
-        assert_eq!(expect_violation(check_cluster_converged(&cluster, 4)), Invariant::Membership);
+        assert_eq!(expect_violation(check_cluster_converged(&cluster, 4)), Invariant::Liveness);
         cluster.change_membership(1, &[2, 3], &conf_with_voters(&[1, 2]));
         check_cluster_converged(&cluster, 5).expect("should pass after leaving the joint state");
     }

@@ -351,7 +351,7 @@ pub(crate) fn check_removal(replica: &Replica, memberships: &Memberships) -> Che
     }
     if memberships.memberships_since(applied).all(|membership| membership.contains(peer)) {
         let message = format!("{peer} was removed but is in every membership since {applied}");
-        return Err(replica.failure(Invariant::Membership, applied, message));
+        return Err(replica.failure(Invariant::MembershipAgreement, applied, message));
     }
     Ok(())
 }
@@ -369,7 +369,7 @@ pub(crate) fn check_quorum_commit(
         None => Ok(()),
         Some((peer, _)) => {
             let message = format!("{peer} is not a voter but was counted toward committing {to}");
-            Err(replica.failure(Invariant::Membership, to, message))
+            Err(replica.failure(Invariant::CommittedOnQuorum, to, message))
         }
     }
 }

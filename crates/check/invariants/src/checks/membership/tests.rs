@@ -113,9 +113,9 @@ fn detects_removal_without_conf_change() {
         let mut cluster = cluster.clone();
         cluster.report_fact(id, FactBody::PeerRemoved { peer: peer(id) })
     };
-    assert_eq!(expect_violation(leave(&cluster, 3)), Invariant::Membership);
+    assert_eq!(expect_violation(leave(&cluster, 3)), Invariant::MembershipAgreement);
     cluster.change_membership(1, &[2], &conf_with_voters(&[1, 2]));
-    assert_eq!(expect_violation(leave(&cluster, 2)), Invariant::Membership);
+    assert_eq!(expect_violation(leave(&cluster, 2)), Invariant::MembershipAgreement);
     leave(&cluster, 3).expect("peer 3 was removed");
     leave(&cluster, 4).expect("an empty peer is always valid");
     // A peer may be the first to apply its own removal.
@@ -279,5 +279,8 @@ fn detects_learner_counted_toward_commit() {
         term: Term::new(1),
         joint: None,
     };
-    assert_eq!(expect_violation(cluster.report_commit(1, 5, evidence)), Invariant::Membership);
+    assert_eq!(
+        expect_violation(cluster.report_commit(1, 5, evidence)),
+        Invariant::CommittedOnQuorum
+    );
 }

@@ -68,6 +68,8 @@ pub fn describe_violation(
         Invariant::ElectionSafety if other.is_some() => key!("broke-two-leaders"),
         Invariant::ElectionSafety => key!("broke-leader"),
         Invariant::ElectedByQuorum => key!("broke-no-majority"),
+        Invariant::Membership if with_index => key!("broke-change"),
+        Invariant::Membership => key!("broke-non-voter"),
         Invariant::MembershipAgreement => key!("broke-members"),
         Invariant::OneVotePerTerm => key!("broke-vote"),
         Invariant::PersistBeforePromise => key!("broke-promise"),
@@ -86,6 +88,7 @@ pub fn describe_violation(
         Invariant::EpochConsistency => key!("broke-epoch"),
         Invariant::RemovalPermanent => key!("broke-peer-id"),
         Invariant::ServedInRange => key!("broke-range"),
+        Invariant::EpochChecked => key!("broke-old-epoch"),
         _ if with_index => key!("broke-at-entry"),
         // A check of a reply does not know its region.
         _ if violation.region == RegionId::ZERO => key!("broke-rule"),
