@@ -45,7 +45,7 @@ pub enum ConfigError {
     BrokenLog { before: LogPosition, after: LogPosition },
     /// The invariant `truncated <= applied <= commit <= last` is violated.
     #[error(
-        "{}; the disk lost or reordered writes",
+        "{}; a write was lost, reordered or not loaded",
         describe_misordered_indexes([
             ("truncated", truncated),
             ("applied", applied),

@@ -9,7 +9,7 @@ use types::{
     link::LinkPlan,
     scheduler::OperatorRequest,
     settings::SettingError,
-    store::{AdminCommand, AdminRequest, Command},
+    store::{AdminCommand, AdminRequest, Command, Region},
     time::{ClockRate, VirtualTime},
     view::CrashMoment,
 };
@@ -356,6 +356,8 @@ pub enum Misuse {
 pub struct AdminOperation {
     pub id: AdminId,
     pub action: Action,
+    /// The region that the request is about, as it was at the delivery.
+    pub region: Option<Region>,
     pub state: AdminState,
     /// When the request entered its state.
     pub updated_at: VirtualTime,

@@ -71,6 +71,8 @@ fn every_bug_in_the_menu_fails_its_demo_and_correct_raft_passes() {
         let position = browser.page.session.waypoint_position();
         assert_eq!(position.and_then(|position| position.current), Some(0), "{bug}");
         assert_ne!(severity(&browser.page), Some(Severity::Violation), "{bug}");
+        let stores = &browser.page.session.frame().expect("the demo is open").stores;
+        assert!(stores.iter().any(|store| store.rules_in_force.is_some()), "{bug} is not marked");
         go_to_last_stage(&mut browser);
         assert!(shows_failure(&browser.page, bug), "{bug} does not fail");
 

@@ -226,6 +226,8 @@ fn lessons_come_first_unless_the_query_is_a_test_or_an_error() {
     for (lang, query, group) in [
         (Lang::En, "snapshot", key!("lessons-title")),
         (Lang::Zh, "快照", key!("lessons-title")),
+        (Lang::En, "election", key!("lessons-title")),
+        (Lang::Zh, "选举", key!("lessons-title")),
         (Lang::En, "learner", key!("search-glossary")),
         (Lang::En, "probe", key!("search-glossary")),
         (Lang::Zh, "探测", key!("search-glossary")),

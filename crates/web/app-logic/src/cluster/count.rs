@@ -176,9 +176,9 @@ mod tests {
         let [old, new] = [[1, 2, 3], [1, 4, 5]].map(|ids| ids.map(StoreId::new).to_vec());
         let joint = Some(JointVoters { old, new });
         frame.stores[0].members = Some(Members { joint, ..Members::default() });
-        assert_eq!(note(&frame).as_deref(), Some("entry 7: old 3/3, new 1/3"));
+        assert_eq!(note(&frame).as_deref(), Some("entry 7: old 3 of 3, new 1 of 3"));
         frame.stores[0].role = Role::Candidate;
         frame.stores[0].votes = vec![(StoreId::new(4), true), (StoreId::new(2), false)];
-        assert_eq!(note(&frame).as_deref(), Some("votes: old 1/3, new 2/3"));
+        assert_eq!(note(&frame).as_deref(), Some("votes: old 1 of 3, new 2 of 3"));
     }
 }

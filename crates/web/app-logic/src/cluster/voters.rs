@@ -1,6 +1,7 @@
 //! The voters of the shown region. During joint consensus there are two voter sets, and elections
 //! and commits need a majority of each.
 
+use i18n::{Message, message};
 use types::{
     id::StoreId,
     joint::JointVoters,
@@ -24,10 +25,10 @@ impl VoterSet {
         self.voters.iter().filter(|(_, has)| *has).count()
     }
 
-    /// The count and the number of voters, such as `2/5`.
+    /// The count and the number of voters, such as "2 of 5".
     #[must_use]
-    pub fn ratio(&self) -> String {
-        format!("{}/{}", self.count(), self.voters.len())
+    pub fn ratio(&self) -> Message {
+        message!("store-count", count = self.count(), voters = self.voters.len())
     }
 
     /// The number of additional voters needed for a majority.

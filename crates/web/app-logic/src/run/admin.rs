@@ -22,15 +22,7 @@ impl Session {
             Some(previous) => !previous.admin.contains(operation),
             None => frame.now.since(operation.updated_at) <= MAX_FAILURE_AGE_US,
         };
-        let changed: Vec<_> = frame.admin.iter().filter(is_new).collect();
-        // The caption has shown the failure of the previous action, so its notice is no news.
-        if let Some(shown) =
-            previous.and_then(|last| last.latest_request()).map(|request| request.id)
-            && frame.latest_request().is_none_or(|request| request.id != shown)
-        {
-            self.notices.retain(|notice| !notice.what.is_failure_of(shown));
-        }
-        for operation in changed {
+        for operation in frame.admin.iter().filter(is_new) {
             // A correction must not bring back a notice that the user has closed.
             let is_correction = previous.is_some_and(|previous| {
                 let mut ended = previous.admin.iter().filter(|old| old.state.error().is_some());
@@ -70,6 +62,7 @@ mod tests {
         let mut frame = frame(0);
         frame.now = VirtualTime::new(now_us);
         frame.admin.push(AdminOperation {
+            region: None,
             id: AdminId::new(1),
             action: Action::Operator { request },
             state,

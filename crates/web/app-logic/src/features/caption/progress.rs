@@ -21,12 +21,13 @@ impl Report<'_> {
         self.describe_goal().details(self.describe_probe()).details(self.method().map(Message::new))
     }
 
-    /// Explains the probe entry that precedes the removal of a voter, or the scheduler's transfer.
+    /// Explains the probe entry that precedes a change of the voters, or the scheduler's transfer.
     fn describe_probe(self) -> Option<Message> {
         let before = self.before();
         let region = before.region.as_ref()?;
         let mut voters = region.peers.iter().filter(|peer| !before.learners.contains(&peer.id));
         let probes = match AdminGoal::of(self.action(), region)? {
+            AdminGoal::Voter(learner) => region.peer_on(learner).is_some(),
             AdminGoal::NoPeer(store) => voters.any(|voter| voter.store == store),
             AdminGoal::Voters(new) => voters.any(|voter| !new.contains(&voter.store)),
             AdminGoal::Leader(_) => matches!(self.action(), Action::Operator { .. }),

@@ -227,7 +227,13 @@ fn frame_with_request(command: AdminCommand, state: AdminState) -> Frame {
     let id = AdminId::new(1);
     let request = AdminRequest { region: frame.region.id, command };
     let action = Action::Admin { store: StoreId::new(2), request };
-    frame.admin.push(AdminOperation { id, action: action.clone(), state, updated_at: frame.now });
+    frame.admin.push(AdminOperation {
+        id,
+        action: action.clone(),
+        region: None,
+        state,
+        updated_at: frame.now,
+    });
     frame.latest_action = Some(ActionReport {
         action,
         at: frame.now,
@@ -245,6 +251,14 @@ fn waiting_request_says_so_during_a_joint_change() {
     let mut frame = frame_with_request(AdminCommand::CompactLog { keep: 0 }, AdminState::Waiting);
     frame.regions[0].joint = Some(JointVoters { old: stores(&[1, 2]), new: stores(&[1, 3]) });
     assert_starts_with(&frame, "S2 is compacting its log. It starts when");
+}
+
+#[test]
+fn promotion_explains_its_probe() {
+    let peer = frame(0).region.peers[2];
+    let promote = AdminCommand::Step(OperatorStep::PromoteLearner { peer });
+    let caption = Caption::of_frame(&frame_with_request(promote, AdminState::Pending), true);
+    assert!(caption.details.contains(&i18n::message!("caption-probe")), "{caption:?}");
 }
 
 #[test]

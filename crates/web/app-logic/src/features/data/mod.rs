@@ -5,14 +5,12 @@ mod strip;
 #[cfg(test)]
 mod tests;
 
-use std::cmp::Ordering;
-
 use frames::{DataTable, Frame, ReplicaFrame, Standing, StoreFrame, action::Action};
 use i18n::{key, message};
 use types::{
     data::DataSummary,
     id::{RegionId, StoreId},
-    raft::LogIndex,
+    raft::{LogIndex, Term},
 };
 
 pub use self::{neighbor::Neighbor, strip::Strip};
@@ -65,6 +63,8 @@ pub struct Row {
     pub applied: Option<u64>,
     /// How many more entries the most advanced replica has applied.
     pub behind: u64,
+    /// Whether the replica has applied an entry where the most advanced one has another.
+    is_diverged: bool,
     pub contents: Contents,
 }
 
@@ -86,7 +86,7 @@ impl Contents {
 pub struct Cell {
     /// `None` if the replica does not have the key.
     pub value: Option<String>,
-    /// Whether the most advanced replica has another value.
+    /// Whether one of the most advanced replicas has another value.
     pub differs: bool,
 }
 
@@ -95,9 +95,9 @@ impl DataView {
     #[must_use]
     pub fn new(frame: &Frame) -> Option<Self> {
         let table = frame.data.as_ref()?;
-        let newest = newest_replica(frame);
+        let newest = newest_replicas(frame);
         let is_window = table.has_earlier || table.has_later;
-        let totals = newest.and_then(|newest| newest.data.as_ref()).filter(|_| is_window);
+        let totals = newest.first().and_then(|newest| newest.data.as_ref()).filter(|_| is_window);
         let latest = frame.operations.last().and_then(|latest| latest.command.keys().next());
         let columns = table.keys.iter().map(|key| Column {
             prefix: column_family_prefix(key.cf),
@@ -111,7 +111,7 @@ impl DataView {
             .partition(|neighbor| neighbor.is_before);
         let featured = match frame.latest_action.as_ref().map(|latest| &latest.action) {
             Some(&Action::Start { store }) if frame.region.peer_on(store).is_some() => Some(store),
-            _ => newest.map(|newest| newest.store),
+            _ => newest.first().map(|newest| newest.store),
         };
         Some(Self {
             before,
@@ -119,7 +119,7 @@ impl DataView {
             color: region_color(frame, frame.region.id),
             region: (frame.regions.len() > 1).then_some(frame.region.id),
             columns: columns.collect(),
-            rows: frame.stores.iter().map(|store| Row::new(frame, table, store, newest)).collect(),
+            rows: frame.stores.iter().map(|store| Row::new(frame, table, store, &newest)).collect(),
             window: totals.map(|totals| describe_window(table, totals)),
             is_busy: frame.load.running.is_some(),
             featured: frame.stores.iter().position(|store| Some(store.id) == featured),
@@ -177,9 +177,13 @@ impl DataView {
         self.rows.iter().any(differs).then(|| message!("data-differs"))
     }
 
-    /// Names the running replicas that are behind.
+    /// Names the replicas that have diverged, or else the running ones that are behind.
     #[must_use]
     pub fn lag(&self) -> Option<Message> {
+        let diverged: Vec<&Row> = self.rows.iter().filter(|row| row.is_diverged).collect();
+        if !diverged.is_empty() {
+            return Some(message!("data-diverged", stores = store_list(&diverged)));
+        }
         let behind: Vec<&Row> =
             self.rows.iter().filter(|row| row.behind > 0 && !row.is_down).collect();
         match behind[..] {
@@ -221,24 +225,30 @@ fn describe_window(table: &DataTable, totals: &DataSummary) -> Message {
     )
 }
 
-/// The replica that the others are compared with. A bug can make a replica apply entries of an old
-/// term that were never committed, so terms count before indexes, as when Raft compares two logs.
-fn newest_replica(frame: &Frame) -> Option<&ReplicaFrame> {
-    let applied_term = |replica: &ReplicaFrame| {
-        term_at(frame.stores.iter().find(|store| store.id == replica.store)?, replica.applied)
-    };
+/// The replicas that the others are compared with, the running ones first. A bug can make a replica
+/// apply entries of an old term that were never committed, so terms count before indexes, as when
+/// Raft compares two logs.
+fn newest_replicas(frame: &Frame) -> Vec<&ReplicaFrame> {
     let replicas = frame.replicas();
-    replicas.iter().rev().max_by(|a, b| {
-        let by_term = applied_term(a).zip(applied_term(b)).map(|(a, b)| a.cmp(&b));
-        by_term.unwrap_or(Ordering::Equal).then(recency(a, replicas).cmp(&recency(b, replicas)))
-    })
+    let term = |replica: &ReplicaFrame| term_on(frame, replica.store, replica.applied);
+    let has_terms = replicas.iter().all(|replica| term(replica).is_some());
+    let rank = |replica| (term(replica).filter(|_| has_terms), recency(replica, replicas));
+    let best = replicas.iter().map(rank).max();
+    let mut newest: Vec<_> =
+        replicas.iter().filter(|replica| Some(rank(replica)) == best).collect();
+    newest.sort_by_key(|replica| replica.role.is_none());
+    newest
+}
+
+fn term_on(frame: &Frame, store: StoreId, index: LogIndex) -> Option<Term> {
+    term_at(frame.stores.iter().find(|candidate| candidate.id == store)?, index)
 }
 
 /// Orders replicas by what they have applied. Among equals, the data that most `replicas` share
-/// wins, and then a running replica.
-fn recency(replica: &ReplicaFrame, replicas: &[ReplicaFrame]) -> (LogIndex, usize, bool) {
+/// wins.
+fn recency(replica: &ReplicaFrame, replicas: &[ReplicaFrame]) -> (LogIndex, usize) {
     let copies = replicas.iter().filter(|other| other.data == replica.data).count();
-    (replica.applied, copies, replica.role.is_some())
+    (replica.applied, copies)
 }
 
 impl Row {
@@ -246,18 +256,19 @@ impl Row {
         frame: &Frame,
         table: &DataTable,
         store: &StoreFrame,
-        newest: Option<&ReplicaFrame>,
+        all_newest: &[&ReplicaFrame],
     ) -> Self {
         let values_on = |id| table.rows.iter().find(|row| row.store == id).map(|row| &row.values);
         let replica = frame.replicas().iter().find(|replica| replica.store == store.id);
-        let (Some(replica), Some(values), Some(newest)) = (replica, values_on(store.id), newest)
+        let (Some(replica), Some(values), Some(newest)) =
+            (replica, values_on(store.id), all_newest.first())
         else {
             return Self::without_replica(frame, store);
         };
-        let expected = values_on(newest.store).unwrap_or(values);
-        let cells = values.iter().zip(expected).map(|(value, expected)| Cell {
+        let expected = || all_newest.iter().filter_map(|newest| values_on(newest.store));
+        let cells = values.iter().enumerate().map(|(column, value)| Cell {
             value: value.as_ref().map(display_excerpt),
-            differs: value != expected,
+            differs: expected().any(|expected| expected.get(column) != Some(value)),
         });
         // The indexes of the parent's log mean nothing in this region.
         let applied = (replica.standing != Standing::Unsplit).then_some(replica.applied);
@@ -274,6 +285,10 @@ impl Row {
                 .any(|replica| replica.standing == Standing::Unsplit),
             applied: applied.map(LogIndex::get),
             behind: applied.map_or(0, |applied| newest.applied.since(applied)),
+            is_diverged: applied.is_some_and(|applied| {
+                let terms = term_at(store, applied).zip(term_on(frame, newest.store, applied));
+                terms.is_some_and(|(own, newest)| own != newest)
+            }),
             contents: if awaits_snapshot {
                 Contents::Note(message!("data-awaits-snapshot"))
             } else if replica.role.is_some() && store.applied < store.truncated.index {
@@ -300,6 +315,7 @@ impl Row {
             is_unsplit: false,
             applied: None,
             behind: 0,
+            is_diverged: false,
             contents: Contents::Note(note),
         }
     }

@@ -39,6 +39,22 @@ fn replica_that_applied_entries_of_an_old_term_is_the_one_marked() {
 }
 
 #[test]
+fn replica_with_a_replaced_entry_is_not_called_behind() {
+    let mut frame = frame_with_data(&["x"], &[(4, &["2"]), (4, &["3"])]);
+    for (store, term) in frame.stores.iter_mut().zip([1, 2]) {
+        store.truncated = LogPosition { index: LogIndex::new(4), term: Term::new(term) };
+    }
+    let stores = Arg::join(key!("list-comma"), ["S1"]);
+    assert_eq!(view(&frame).lag(), Some(message!("data-diverged", stores)));
+}
+
+#[test]
+fn both_sides_of_a_tie_are_marked() {
+    let frame = frame_with_data(&["x"], &[(4, &["2"]), (4, &["3"])]);
+    assert_eq!(marked_rows(&frame), [true, true, false]);
+}
+
+#[test]
 fn leader_that_lacks_data_is_the_one_marked() {
     let frame = frame_with_data(&["x"], &[(4, &[""]), (4, &["1"]), (4, &["1"])]);
     assert_eq!(marked_rows(&frame), [true, false, false]);

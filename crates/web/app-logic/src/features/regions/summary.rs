@@ -83,36 +83,20 @@ pub enum SplitPhase {
 
 impl SplitPhase {
     fn of(frame: &Frame, region: &Region) -> Option<Self> {
-        Self::at_chosen_key(frame, region).or_else(|| Self::in_half(frame, region))
-    }
-
-    /// The key identifies the regions, whatever the user has done since.
-    fn at_chosen_key(frame: &Frame, region: &Region) -> Option<Self> {
         frame.admin.iter().rev().find_map(|request| {
-            let AdminGoal::Split(Some(key)) = AdminGoal::of(&request.action, region)? else {
+            let AdminGoal::Split(key) = AdminGoal::of(&request.action, region)? else {
                 return None;
             };
-            if key == region.start {
-                return request.state.error().is_none().then_some(Self::Parted);
+            let parent = request.region.as_ref();
+            if request.action.region() != Some(region.id) {
+                let is_child = parent?.contains(&region.start) && request.state.error().is_none();
+                return is_child.then_some(Self::Parted);
             }
-            let is_pending = request.state.is_pending() && region.contains(&key);
-            is_pending.then(|| Self::Pending(Some(truncate(&display_bytes(&key), MAX_KEY_CHARS))))
+            // The first store splits the region before the request is reported as done.
+            let is_whole = parent.is_none_or(|parent| parent.end == region.end);
+            let key = key.map(|key| truncate(&display_bytes(&key), MAX_KEY_CHARS));
+            (request.state.is_pending() && is_whole).then_some(Self::Pending(key))
         })
-    }
-
-    /// Without a key, only the latest action's record of the old range identifies the regions.
-    fn in_half(frame: &Frame, region: &Region) -> Option<Self> {
-        let latest = frame.latest_action.as_ref()?;
-        let parent = latest.before.region.as_ref()?;
-        let AdminGoal::Split(None) = AdminGoal::of(&latest.action, parent)? else {
-            return None;
-        };
-        if region.id != parent.id {
-            return parent.contains(&region.start).then_some(Self::Parted);
-        }
-        // The first store splits the region before the request is reported as done.
-        let is_pending = region.end == parent.end && frame.latest_action_end().is_none();
-        is_pending.then_some(Self::Pending(None))
     }
 }
 
@@ -194,18 +178,25 @@ mod tests {
 
     #[test]
     fn split_stays_marked_after_another_action() {
-        let mut frame = crate::fixtures::frame_with_data(&[], &[]);
-        let mut region = frame.regions[0].region.clone();
-        let request = OperatorRequest::Split { region: region.id, key: Some("m".into()) };
-        frame.admin.push(AdminOperation {
-            id: AdminId::new(1),
-            action: Action::Operator { request },
-            state: AdminState::Pending,
-            updated_at: frame.now,
-        });
-        frame.latest_action = None;
-        assert_eq!(SplitPhase::of(&frame, &region), Some(SplitPhase::Pending(Some("m".into()))));
-        region.start = "m".into();
-        assert_eq!(SplitPhase::of(&frame, &region), Some(SplitPhase::Parted));
+        for key in [Some("m"), None] {
+            let mut frame = crate::fixtures::frame_with_data(&[], &[]);
+            let parent = frame.regions[0].region.clone();
+            let request = OperatorRequest::Split { region: parent.id, key: key.map(Into::into) };
+            frame.admin.push(AdminOperation {
+                id: AdminId::new(1),
+                action: Action::Operator { request },
+                region: Some(parent.clone()),
+                state: AdminState::Pending,
+                updated_at: frame.now,
+            });
+            frame.latest_action = None;
+            let pending = SplitPhase::Pending(key.map(Into::into));
+            assert_eq!(SplitPhase::of(&frame, &parent), Some(pending));
+
+            let left = Region { end: "m".into(), ..parent.clone() };
+            let right = Region { id: parent.id.next(), start: "m".into(), ..parent };
+            assert_eq!(SplitPhase::of(&frame, &left), None);
+            assert_eq!(SplitPhase::of(&frame, &right), Some(SplitPhase::Parted));
+        }
     }
 }

@@ -51,7 +51,8 @@ impl Group {
     /// The verdict with the counts behind it.
     #[must_use]
     pub fn label(&self) -> Message {
-        let ratio = |tally: Tally| format!("{}/{}", tally.usable, tally.total);
+        let ratio =
+            |tally: Tally| message!("store-count", count = tally.usable, voters = tally.total);
         let voters = self.quorum.voters;
         let label = match self.quorum.outgoing {
             Some(old) => {

@@ -5,6 +5,7 @@ data-differs = 琥珀色的单元格与最新的副本不同。
 data-unsplit = { $stores } 尚未分裂：这些键仍在原 Region 中。
 data-behind = { $store } 落后 { $count } 个条目。
 data-several-behind = { $stores } 落后。
+data-diverged = { $stores } 应用过的条目已被另一个条目取代。
 data-down = { $stores } 已宕机，显示的是其磁盘上的数据。
 data-window = 共 { $all } 个键（{ $size }），显示其中 { $shown } 个
 data-missing = 无

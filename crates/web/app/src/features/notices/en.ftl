@@ -104,7 +104,7 @@ setup-not-embedded = “{ $name }” does not work in an embed. Open the run in 
 setup-misspelt = Unknown setting “{ $name }”. Did you mean “{ $meant }”?
 
 stop-corrupt-row = A row of { $table } is corrupt: { $reason }
-stop-inconsistent-disk = On-disk state of { $region } is inconsistent: { $reason }
+stop-inconsistent-disk = The loaded state of { $region } is inconsistent: { $reason }
 stop-newer-disk = This disk was written by a newer version (format { $found }, supported: { $known }). Reload the page.
 stop-foreign-disk = The disk belongs to { $found }, not to { $expected }.
 stop-committed-overwritten = { $region }: entry { $index } from term { $term } would overwrite a committed entry.

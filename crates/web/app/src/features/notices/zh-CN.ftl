@@ -104,7 +104,7 @@ setup-not-embedded = “{ $name }”不能用于嵌入页面。请在 Playground
 setup-misspelt = 没有设置项“{ $name }”。是指“{ $meant }”吗？
 
 stop-corrupt-row = { $table } 的一行已损坏：{ $reason }
-stop-inconsistent-disk = { $region } 的磁盘内容不一致：{ $reason }
+stop-inconsistent-disk = { $region } 加载的状态不一致：{ $reason }
 stop-newer-disk = 磁盘由本页的更新版本写入（格式 { $found }，本页支持到 { $known }）。请重新加载。
 stop-foreign-disk = 磁盘属于 { $found }，不属于 { $expected }。
 stop-committed-overwritten = { $region }：任期 { $term } 的条目 { $index } 会覆盖已提交的条目。

@@ -78,7 +78,7 @@ fn VoterRow(props: &VoterRowProps) -> Html {
     });
     let missing = set.missing_for_majority();
     let verdict = match missing {
-        _ if props.is_short => set.ratio(),
+        _ if props.is_short => t.t(set.ratio()),
         0 => t.t(key!("joint-enough")),
         _ => t.t(message!("joint-missing", count = missing)),
     };

@@ -151,6 +151,7 @@ mod tests {
         let mut frame = frame_with_three_voters(None);
         let state = AdminState::Failed(AdminError::TimedOut);
         frame.admin.push(AdminOperation {
+            region: None,
             id: AdminId::new(1),
             action,
             state,
