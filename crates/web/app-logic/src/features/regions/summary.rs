@@ -94,8 +94,9 @@ impl SplitPhase {
             }
             // The first store splits the region before the request is reported as done.
             let is_whole = parent.is_none_or(|parent| parent.end == region.end);
+            let has_key = key.as_ref().is_none_or(|key| region.contains(key));
             let key = key.map(|key| truncate(&display_bytes(&key), MAX_KEY_CHARS));
-            (request.state.is_pending() && is_whole).then_some(Self::Pending(key))
+            (request.state.is_pending() && is_whole && has_key).then_some(Self::Pending(key))
         })
     }
 }
@@ -197,6 +198,10 @@ mod tests {
             let right = Region { id: parent.id.next(), start: "m".into(), ..parent };
             assert_eq!(SplitPhase::of(&frame, &left), None);
             assert_eq!(SplitPhase::of(&frame, &right), Some(SplitPhase::Parted));
+
+            // An earlier split has taken the key away while this request was waiting.
+            frame.admin[0].region = None;
+            assert_eq!(SplitPhase::of(&frame, &left).is_some(), key.is_none());
         }
     }
 }

@@ -156,7 +156,11 @@ fn place_group_label(
     let longest = runs(layout, &group.stores).into_iter().max_by_key(Vec::len)?;
     let middle = longest[(longest.len() - 1) / 2].lerp(longest[longest.len() / 2], 0.5);
     let outside = middle.toward(layout.ring.center(), -2.2 * layout.store_radius);
-    let width = if group.counts_every_store() { 124.0 } else { 196.0 };
+    let width = match group.quorum.outgoing {
+        Some(_) => 232.0,
+        None if group.counts_every_store() => 124.0,
+        None => 196.0,
+    };
     let sizes = [(width, LINE_HEIGHT), (VERDICT_WIDTH, LINE_HEIGHT)];
     [Fit::ClearOfMessages, Fit::NextToMember, Fit::NearestToMember].into_iter().find_map(|wanted| {
         let is_acceptable = |rect| group_label_fit(layout, group, cuts, rect) >= wanted;

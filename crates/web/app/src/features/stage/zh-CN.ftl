@@ -99,7 +99,7 @@ stage-client-open = 打开客户端表单
 
 store-menu = { $store } 的操作
 store-term = 任期 { $term }
-store-count = { $count }（共 { $voters }）
+store-count = { $count }/{ $voters }
 store-count-acks = { $count }/{ $voters } 已确认
 role-none = 无副本
 role-elsewhere = 其他 Region
