@@ -397,10 +397,10 @@ impl Progress {
         self.forced.map_or(commit, |forced| commit.min(forced.index.prev()))
     }
 
-    /// Whether `follower_commit` shows that the snapshot in flight has arrived. Its acknowledgment
-    /// can be lost, and does not show that if the follower already had the last entry.
-    pub(crate) fn has_received_snapshot(&self, follower_commit: LogIndex) -> bool {
-        matches!(self.state, ProgressState::Snapshot { last: Some(last) } if last <= follower_commit)
+    /// Whether the follower's `commit` index shows that the snapshot in flight has arrived. Its
+    /// acknowledgment can be lost, and proves nothing if it already had the last entry.
+    pub(crate) fn has_received_snapshot(&self, commit: LogIndex) -> bool {
+        matches!(self.state, ProgressState::Snapshot { last: Some(last) } if last <= commit)
     }
 
     /// Whether this follower needs a snapshot that the host has not provided yet.
