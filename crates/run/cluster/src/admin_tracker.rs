@@ -132,7 +132,7 @@ impl AdminTracker {
         self.requests.iter().map(|request| AdminOperation {
             id: request.id,
             action: request.action.clone(),
-            region: request.start.as_ref().and_then(|start| start.region.clone()),
+            region: request.start.as_ref().and_then(|start| start.region.clone()).map(Box::new),
             state: request.phase.state(),
             updated_at: request.updated_at,
         })

@@ -357,7 +357,7 @@ pub struct AdminOperation {
     pub id: AdminId,
     pub action: Action,
     /// The region that the request is about, as it was at the delivery.
-    pub region: Option<Region>,
+    pub region: Option<Box<Region>>,
     pub state: AdminState,
     /// When the request entered its state.
     pub updated_at: VirtualTime,

@@ -186,7 +186,7 @@ mod tests {
             frame.admin.push(AdminOperation {
                 id: AdminId::new(1),
                 action: Action::Operator { request },
-                region: Some(parent.clone()),
+                region: Some(Box::new(parent.clone())),
                 state: AdminState::Pending,
                 updated_at: frame.now,
             });
