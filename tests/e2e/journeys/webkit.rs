@@ -3,7 +3,30 @@
 use std::collections::BTreeMap;
 
 use anyhow::{Result, ensure};
+use frames::{ProcessStatus, action::Action, workload::Workload};
 use tests::harness::{Hosting, Options, Page, Server, TIMEOUT, by, run_parallel, until};
+use types::id::StoreId;
+
+/// Terminating a worker during an explicit `commit()` blocks its database for good.
+#[tokio::test]
+async fn store_restarts_after_crashes_during_writes() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.live_page("&stores=3").await?;
+        page.wait_for_leader().await?;
+        let workload =
+            Workload { clients: 8, per_second: 500, write_percent: 100, ..Workload::default() };
+        page.act(Action::Workload(Some(workload))).await?;
+        for store in (1..=3).cycle().take(24).map(StoreId::new) {
+            page.wait_for_leader().await?;
+            page.act(Action::Crash { store }).await?;
+            page.wait_for_state(store, &ProcessStatus::Crashed).await?;
+            page.act(Action::Start { store }).await?;
+            page.wait_for_state(store, &ProcessStatus::Up).await?;
+        }
+        Ok(())
+    })
+    .await
+}
 
 /// iOS ends the process that serves IndexedDB while a tab is in the background. That also ends a
 /// WebDriver session, so a script in the page plays the user, and reports to the server.

@@ -37,7 +37,8 @@ impl Disk {
         transaction.issue_requests(|| {
             write.ops.iter().try_for_each(|op| issue_row_op(&transaction, op))
         })?;
-        transaction.commit();
+        // An explicit `commit()` would be faster, but if the store crashes during one, WebKit
+        // blocks its database for good.
         transaction.wait_for_commit().await
     }
 
@@ -404,13 +405,6 @@ impl Transaction {
         requests: impl FnOnce() -> Result<(), DiskError>,
     ) -> Result<(), DiskError> {
         requests().inspect_err(|_| self.abort())
-    }
-
-    /// Commits immediately. This is faster than auto-commit, which waits until the result of each
-    /// request has been delivered.
-    fn commit(&self) {
-        // On failure, the transaction has either ended already or will auto-commit.
-        drop(idb::Transaction::from(self.inner.clone()).commit());
     }
 
     /// Aborts the transaction and undoes its changes.
