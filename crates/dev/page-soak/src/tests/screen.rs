@@ -13,6 +13,7 @@ use app_logic::{
         stage::{Fate, Scene},
     },
 };
+use i18n::Arg;
 
 #[derive(Debug)]
 pub(super) struct Screen {
@@ -36,6 +37,12 @@ impl Screen {
         caption.offer.take_if(|offer| {
             matches!(offer, Offer::Restart(_) | Offer::Heal | Offer::StartOver { .. })
         });
+        // Only the present pauses by itself.
+        if caption.title.key == "caption-paused-title"
+            && let Some((_, Arg::Message(title))) = caption.title.args.pop()
+        {
+            caption.title = title;
+        }
         Self {
             scene,
             logs: LogsView::new(page),
