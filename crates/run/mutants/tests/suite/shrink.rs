@@ -11,8 +11,8 @@ use soak::{InjectedBug, Profile, ShrunkFailure, shrink};
 
 use harness::searches::{map_on_two_threads, write_report_file};
 
-/// Maximum number of candidate runs to try when shrinking one failure.
-const MAX_SHRINK_RUNS: u32 = 400;
+/// Maximum number of candidate runs to try when shrinking one failure, as in `soak --shrink`.
+const MAX_SHRINK_RUNS: u32 = 600;
 
 /// Maximum number of seeds to try. Some bugs are rarely triggered.
 const MAX_SEEDS_PER_BUG: u64 = 200;
