@@ -1,14 +1,12 @@
 //! Tests that workers are independent: neither a hung store nor a busy page blocks the others.
 
-use std::time::{Duration, Instant};
-
 use anyhow::{Result, ensure};
 use frames::{OperationState, ProcessStatus};
 use protocol::{Hook, ReplayError, ReplayJob};
 use serde_json::json;
 use tests::harness::{
-    Database, Hosting, Page, TIMEOUT, asset_dir, by, dist_dir, log_line, run_exclusive,
-    run_parallel, storage_name, until,
+    Hosting, Page, TIMEOUT, asset_dir, by, dist_dir, log_line, run_exclusive, run_parallel,
+    storage_name, until,
 };
 use types::{id::StoreId, raft::Role, time::US_PER_MS};
 
@@ -16,31 +14,6 @@ use types::{id::StoreId, raft::Role, time::US_PER_MS};
 const HANG_MS: u32 = 120_000;
 /// Duration of a busy loop that ends during the test, in milliseconds.
 const SHORT_BUSY_LOOP_MS: u32 = 1_500;
-
-/// Script that waits until a store's lock changes holder, and returns whether the marker row exists
-/// at that point. `a[0]` is the lock name, `a[1]` the ID of its current holder, and `a[2]` the
-/// database name.
-const READ_MARKER_AFTER_HANDOVER: &str = r"
-    const deadline = performance.now() + 20000;
-    for (;;) {
-        const held = (await navigator.locks.query()).held;
-        const holder = held.find((lock) => lock.name === a[0])?.clientId;
-        if (holder !== undefined && holder !== a[1]) break;
-        if (performance.now() > deadline) throw new Error('timed out waiting for the lock');
-    }
-    const database = await new Promise((resolve, reject) => {
-        const request = indexedDB.open(a[2]);
-        request.onsuccess = () => resolve(request.result);
-        request.onerror = () => reject(request.error);
-    });
-    const row = await new Promise((resolve, reject) => {
-        const request = database.transaction('meta', 'readonly').objectStore('meta').get('hook');
-        request.onsuccess = () => resolve(request.result);
-        request.onerror = () => reject(request.error);
-    });
-    database.close();
-    return row !== undefined;
-";
 
 /// Waits until the worker of a crashed store has exited. Call this before blocking the main thread:
 /// in Firefox, a worker that is terminating a nested worker hangs while the main thread is blocked.
@@ -65,7 +38,7 @@ async fn hung_leader_does_not_block_cluster_or_page() -> Result<()> {
         let page = fixture.live_page("").await?;
         let old = page.wait_for_leader().await?;
         let store = old.id;
-        page.inject_fault(Hook::BusyLoop { store, ms: HANG_MS, then_write: false }).await?;
+        page.inject_fault(Hook::BusyLoop { store, ms: HANG_MS }).await?;
         // The page handles input and renders during the hang. The list of events shows the reason
         // for the election.
         page.click(&by("tab-events")).await?;
@@ -83,68 +56,10 @@ async fn hung_leader_does_not_block_cluster_or_page() -> Result<()> {
         page.wait_for_convergence().await?;
 
         // A store whose busy loop ends catches up without a restart.
-        page.inject_fault(Hook::BusyLoop { store, ms: SHORT_BUSY_LOOP_MS, then_write: false })
-            .await?;
+        page.inject_fault(Hook::BusyLoop { store, ms: SHORT_BUSY_LOOP_MS }).await?;
         page.put("later", "3").await?;
         page.wait_for_convergence().await?;
         ensure!(page.get("meanwhile").await?.as_deref() == Some("2"));
-        Ok(())
-    })
-    .await
-}
-
-#[tokio::test]
-async fn killed_worker_cannot_write_after_new_worker_gets_lock() -> Result<()> {
-    run_exclusive(|fixture| async move {
-        let page = fixture.live_page("").await?;
-        // Let the store finish its transactions, which would block reads of its database.
-        page.wait_for_convergence().await?;
-        let store = page.wait_for_leader().await?.id;
-        let cluster = fixture.cluster_name("c");
-        let database = Database::new(&cluster, store);
-        let lock = format!("{}/{}", storage_name(&cluster), store.get());
-        let holder: String = page
-            .eval_async(
-                "const held = (await navigator.locks.query()).held;
-                 return held.find((lock) => lock.name === a[0]).clientId;",
-                &[json!(lock)],
-            )
-            .await?;
-        page.inject_fault(Hook::BusyLoop { store, ms: SHORT_BUSY_LOOP_MS, then_write: true })
-            .await?;
-        let started = Instant::now();
-        // If the test stalls, the loop may be over already, but then its marker row exists.
-        until("the busy loop has started", TIMEOUT, || async {
-            let mut stores = page.frame().await?.stores.into_iter();
-            let is_late =
-                stores.any(|shown| shown.id == store && shown.status == ProcessStatus::Late);
-            Ok((is_late || database.has_marker_row(&page).await?).then_some(()))
-        })
-        .await?;
-        page.crash(store).await?;
-        page.start_store(store).await?;
-        let marker_before: bool = page
-            .eval_async(
-                READ_MARKER_AFTER_HANDOVER,
-                &[json!(lock), json!(holder), json!(database.name())],
-            )
-            .await?;
-        log_line(&format!(
-            "the new worker started {:.1} s after the busy loop; the old worker's write {}",
-            started.elapsed().as_secs_f32(),
-            if marker_before { "was visible" } else { "was not visible" }
-        ));
-        page.wait_for_state(store, &ProcessStatus::Up).await?;
-        // Sleep until the busy loop would have ended. If the old worker is still running, it will
-        // have written the marker row by then.
-        let deadline = Duration::from_millis(u64::from(SHORT_BUSY_LOOP_MS) + 1_000);
-        tokio::time::sleep(deadline.saturating_sub(started.elapsed())).await;
-        let marker_after = database.has_marker_row(&page).await?;
-        ensure!(
-            marker_before == marker_after,
-            "the killed worker wrote after its successor's first read"
-        );
-        page.wait_for_convergence().await?;
         Ok(())
     })
     .await

@@ -16,8 +16,8 @@ use types::{
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::{
-    live_cluster::{FIRST_REGION, LiveCluster, Rows},
     operations::three_replica_settings,
+    support::live_cluster::{FIRST_REGION, LiveCluster, Rows},
 };
 
 /// A replica according to a database.

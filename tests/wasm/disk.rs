@@ -12,8 +12,13 @@ use types::{
 use wasm_bindgen::JsValue;
 use wasm_bindgen_test::wasm_bindgen_test;
 use worker::{
-    disk::{Database, Disk, DiskError, MARKER_ROW_KEY, key_to_js},
+    disk::{Database, Disk, DiskError, key_to_js},
     locks::{self, LockMode},
+};
+
+use crate::support::{
+    poll,
+    storage::{load_disk, put_record},
 };
 
 fn data_key(key: &[u8]) -> RowKey {
@@ -38,23 +43,6 @@ async fn create_empty_disk(name: &str) -> Disk {
     disk
 }
 
-async fn reopen_and_load(name: &str) -> DiskImage {
-    let disk = Disk::open(name).await;
-    disk.expect("open database").load().await.expect("load disk image")
-}
-
-/// Writes a raw record, bypassing the row encoding.
-async fn put_raw_record(name: &str, table: Table, key: &JsValue, value: &JsValue) {
-    let database = Database::open(name).await.expect("open database");
-    let transaction = database.begin_write(&[table.name()]).expect("begin transaction");
-    transaction
-        .table(table.name())
-        .expect("open table")
-        .put(value, Some(key))
-        .expect("queue put request");
-    transaction.wait_for_commit().await.expect("commit transaction");
-}
-
 fn row_values(image: &DiskImage) -> Vec<(&RowKey, &[u8])> {
     let rows = image.rows.iter();
     rows.map(|row| (&row.key, row.value.bytes.as_ref())).collect()
@@ -77,7 +65,7 @@ async fn writes_survive_reopen() {
         assert_eq!(disk.load().await, Ok(model.image()));
     }
     drop(disk);
-    assert_eq!(reopen_and_load("rp/test/reopen").await, model.image());
+    assert_eq!(load_disk("rp/test/reopen").await, model.image());
 }
 
 #[wasm_bindgen_test]
@@ -218,7 +206,7 @@ async fn malformed_rows_return_errors() {
     ];
     for (table, key, value) in cases {
         let disk = create_empty_disk(name).await;
-        put_raw_record(name, table, &key, &value).await;
+        put_record(name, table.name(), &key, &value).await;
         let loaded = disk.load().await;
         let Err(error @ DiskError::BadRow { .. }) = loaded else {
             panic!("expected BadRow for {key:?} {value:?}, got {loaded:?}");
@@ -234,24 +222,6 @@ fn js_object(properties: &[(&str, JsValue)]) -> JsValue {
 
 fn js_bytes(bytes: &[u8]) -> JsValue {
     js_sys::Uint8Array::from(bytes).into()
-}
-
-#[wasm_bindgen_test]
-async fn marker_row_is_excluded_from_disk_image() {
-    let name = "rp/test/hook";
-    let disk = create_empty_disk(name).await;
-    disk.write(&build_disk_write(1, Vec::new())).await.expect("write rows");
-    let before = disk.load().await;
-    disk.write_marker(1).await.expect("write hook row");
-    assert_eq!(disk.load().await, before);
-    let database = Database::open(name).await.expect("open database");
-    let transaction = database.begin_read(&[Table::Meta.name()]).expect("begin transaction");
-    let table = transaction.table(Table::Meta.name()).expect("open table");
-    let count = table.count(Some(idb::Query::Key(JsValue::from_str(MARKER_ROW_KEY))));
-    let count = count.expect("queue count request");
-    transaction.wait_for_commit().await.expect("commit transaction");
-    let count = idb::Request::result(&count).expect("read count result");
-    assert_eq!(count.as_f64(), Some(1.0), "the hook row is missing");
 }
 
 #[wasm_bindgen_test]
@@ -366,7 +336,7 @@ async fn wiped_disk_is_empty_and_writable() {
     disk.wipe().await.expect("wipe database");
     assert_eq!(disk.load().await, Ok(DiskImage::default()));
     disk.write(&build_disk_write(1, vec![put_op(b"b", b"2")])).await.expect("write rows");
-    assert_eq!(reopen_and_load(name).await.rows.len(), 2);
+    assert_eq!(load_disk(name).await.rows.len(), 2);
 }
 
 #[wasm_bindgen_test]
@@ -392,8 +362,7 @@ async fn stolen_lock_notifies_holder() {
     let first = first.expect("request lock").expect("lock should be free");
     let thief = locks::acquire(name, LockMode::Steal, || {}).await;
     let thief = thief.expect("request lock").expect("steal should succeed");
-    gloo_timers::future::TimeoutFuture::new(20).await;
-    assert!(stolen.get(), "the holder was not notified");
+    poll("notification", async || stolen.get().then_some(()).ok_or(())).await;
     drop(first);
     let free = locks::acquire(name, LockMode::IfFree, || {}).await;
     assert!(

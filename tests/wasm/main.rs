@@ -8,9 +8,11 @@
 mod data;
 mod disk;
 mod golden;
-mod live_cluster;
 mod operations;
 mod playback;
+mod saving;
 mod steps;
+mod store;
+mod support;
 
 wasm_bindgen_test::wasm_bindgen_test_configure!(run_in_dedicated_worker);

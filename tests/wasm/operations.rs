@@ -15,9 +15,9 @@ use types::{
 };
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::live_cluster::{FIRST_REGION, LiveCluster, Rows};
+use crate::support::live_cluster::{FIRST_REGION, LiveCluster, Rows};
 
-const STORES: [StoreId; 3] = [StoreId::new(1), StoreId::new(2), StoreId::new(3)];
+pub(crate) const STORES: [StoreId; 3] = [StoreId::new(1), StoreId::new(2), StoreId::new(3)];
 
 /// Returns settings for three replicas on `stores` stores. The timeouts are long, so that a busy
 /// machine causes neither an election nor a client timeout.

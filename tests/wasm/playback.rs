@@ -7,7 +7,7 @@ use protocol::{Answer, Hashes, Hook, Query, Run, ToConductor};
 use types::store::Command;
 use wasm_bindgen_test::wasm_bindgen_test;
 
-use crate::{live_cluster::LiveCluster, operations::three_replica_settings};
+use crate::{operations::three_replica_settings, support::live_cluster::LiveCluster};
 
 /// How long to check that nothing happens during a pause, in milliseconds.
 const OBSERVATION_MS: u32 = 2_000;
@@ -97,11 +97,7 @@ async fn step_waits_for_slow_store() {
     let mut settled = live.pause_when_converged().await;
     for _ in 0..6 {
         for store in &settled.stores {
-            live.send(&ToConductor::Hook(Hook::BusyLoop {
-                store: store.id,
-                ms: STORE_DELAY_MS,
-                then_write: false,
-            }));
+            live.send(&ToConductor::Hook(Hook::BusyLoop { store: store.id, ms: STORE_DELAY_MS }));
         }
         let first = step(&live, &settled).await;
         assert!(first.stores.iter().all(|store| store.status == ProcessStatus::Up));

@@ -19,8 +19,8 @@ use types::{
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::{
-    live_cluster::{FIRST_REGION, LiveCluster},
     operations::three_replica_settings,
+    support::live_cluster::{FIRST_REGION, LiveCluster},
 };
 
 /// How long the stores must have written nothing, in virtual microseconds.

@@ -1,5 +1,6 @@
 // The tests' counterpart of www/worker.js and www/spawn.js. It runs the workers from the test
 // binary, so the page does not have to be built. The first message is the compiled module.
+import "./controls.js";
 import init, { start_worker } from "/wasm-bindgen-test";
 
 const queued = [];

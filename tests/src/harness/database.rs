@@ -94,16 +94,6 @@ impl Database {
     pub async fn rows(&self, page: &Page) -> Result<Vec<StoredRow>> {
         page.eval_async(READ_ALL, &[json!(self.name)]).await
     }
-
-    /// Returns whether the `meta` object store contains the test hook's marker row.
-    ///
-    /// # Errors
-    ///
-    /// Fails if the database cannot be read.
-    pub async fn has_marker_row(&self, page: &Page) -> Result<bool> {
-        let rows = self.rows(page).await?;
-        Ok(rows.iter().any(|row| row.table == "meta" && row.key == json!("hook")))
-    }
 }
 
 /// Returns the name of a cluster's database and Web Lock. The database names of the cluster's

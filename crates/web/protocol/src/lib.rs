@@ -553,8 +553,6 @@ pub enum Hook {
         store: StoreId,
         /// Duration in wall-clock milliseconds.
         ms: u32,
-        /// Whether to write a marker row (`meta`, key `hook`) right after the loop ends.
-        then_write: bool,
     },
     /// Makes a store's worker panic.
     PanicStore {

@@ -56,7 +56,6 @@ struct StoreWorker {
     writing: Cell<bool>,
     /// Whether the disk-full fault is active.
     is_full: Cell<bool>,
-    marks: Cell<u32>,
 }
 
 /// The open disk, with the lock that protects it.
@@ -86,7 +85,7 @@ impl StoreWorker {
                 CONDUCTOR.send(&FromStore::Hash(question, hash));
             }
             ToStore::Fill(full) => self.is_full.set(full),
-            ToStore::BusyLoop { ms, then_write } => self.run_busy_loop(ms, then_write),
+            ToStore::BusyLoop { ms } => crate::spin_for_ms(ms),
             ToStore::Panic => panic!("a test asked this store to panic"),
         }
     }
@@ -180,21 +179,6 @@ impl StoreWorker {
 
     fn dequeue_write(&self) -> Option<Arc<DiskWrite>> {
         self.queue.borrow_mut().pop_front()
-    }
-
-    fn run_busy_loop(&self, ms: u32, then_write: bool) {
-        crate::spin_for_ms(ms);
-        let disk = self.disk.borrow().clone();
-        if let Some(disk) = disk.filter(|_| then_write) {
-            let count = self.marks.get() + 1;
-            self.marks.set(count);
-            let disk = Rc::clone(&disk.disk.borrow());
-            spawn_local(async move {
-                if let Err(error) = disk.write_marker(count).await {
-                    port::log_error(&format!("the hook's row was not written: {error}"));
-                }
-            });
-        }
     }
 }
 

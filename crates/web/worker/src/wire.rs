@@ -32,12 +32,10 @@ pub enum ToStore {
     Hash(Question),
     /// Enables or disables the disk-full fault, which blocks all writes.
     Fill(bool),
-    /// Test hook: blocks the worker in a busy loop, then optionally writes a marker row.
+    /// Test hook: blocks the worker in a busy loop.
     BusyLoop {
         /// Duration, in real milliseconds.
         ms: u32,
-        /// Whether to write the marker row after the loop.
-        then_write: bool,
     },
     /// Test hook: panics.
     Panic,

@@ -210,8 +210,8 @@ impl Live {
                 self.conductor.select_region(region);
                 self.frames.stale = true;
             }
-            ToConductor::Hook(Hook::BusyLoop { store, ms, then_write }) => {
-                self.send_to_store(store, &ToStore::BusyLoop { ms, then_write });
+            ToConductor::Hook(Hook::BusyLoop { store, ms }) => {
+                self.send_to_store(store, &ToStore::BusyLoop { ms });
             }
             ToConductor::Hook(Hook::PanicStore { store }) => {
                 self.send_to_store(store, &ToStore::Panic);

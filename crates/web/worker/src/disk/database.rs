@@ -14,7 +14,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
 use web_sys::{DomException, IdbDatabase, IdbTransaction};
 
-use super::{DiskError, MARKER_ROW_KEY, key_to_js, row_from_js, value_to_js};
+use super::{DiskError, key_to_js, row_from_js, value_to_js};
 use crate::js::{self, DurableDatabase, ListingFactory};
 
 /// A store's disk.
@@ -115,7 +115,7 @@ impl Disk {
                     table: *table,
                     reason: error.to_string(),
                 })?;
-                image.rows.extend(row);
+                image.rows.push(row);
             }
         }
         match &image.rows[..] {
@@ -149,25 +149,6 @@ impl Disk {
                     .map_err(|error| to_disk_error("clear", &error))?;
             }
             row.map_or(Ok(()), |row| issue_row_op(&transaction, &RowOp::Put(row.clone())))
-        })?;
-        transaction.wait_for_commit().await
-    }
-
-    /// Test hook: writes `count` to the marker row.
-    ///
-    /// # Errors
-    ///
-    /// Returns [`DiskError::Refused`] if the write fails.
-    pub async fn write_marker(&self, count: u32) -> Result<(), DiskError> {
-        let transaction = self.database.begin_write(&[Table::Meta.name()])?;
-        let value = js::new_object(&[("count", JsValue::from(count))]);
-        let key = JsValue::from_str(MARKER_ROW_KEY);
-        transaction.issue_requests(|| {
-            transaction
-                .table(Table::Meta.name())?
-                .put(&value, Some(&key))
-                .map(drop)
-                .map_err(|error| to_disk_error("put", &error))
         })?;
         transaction.wait_for_commit().await
     }

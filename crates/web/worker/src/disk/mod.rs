@@ -9,7 +9,7 @@ mod rows;
 
 pub use database::{Database, Disk};
 pub(crate) use database::{read_result_array, to_disk_error};
-pub use rows::{MARKER_ROW_KEY, RowError, key_to_js, row_from_js, value_to_js};
+pub use rows::{RowError, key_to_js, row_from_js, value_to_js};
 
 use protocol::OpenError;
 use types::{

@@ -15,9 +15,6 @@ use types::{
 };
 use wasm_bindgen::{JsCast, JsValue};
 
-/// Key of the test hook's marker row in the meta table. The row is not part of the disk image.
-pub const MARKER_ROW_KEY: &str = "hook";
-
 const IDENT_KEY: &str = "ident";
 const LAST_CYCLE_KEY: &str = "last_cycle";
 const BYTES_FIELD: &str = "bytes";
@@ -163,18 +160,15 @@ impl Serialize for Readable<'_> {
     }
 }
 
-/// Decodes a row from an IndexedDB key and value. Returns `None` for the test hook's marker row.
+/// Decodes a row from an IndexedDB key and value.
 ///
 /// # Errors
 ///
 /// Returns an error if the key or the value is invalid.
-pub fn row_from_js(table: Table, key: &JsValue, value: &JsValue) -> Result<Option<Row>, RowError> {
-    if table == Table::Meta && *key == MARKER_ROW_KEY {
-        return Ok(None);
-    }
+pub fn row_from_js(table: Table, key: &JsValue, value: &JsValue) -> Result<Row, RowError> {
     let key = key_from_js(table, key).ok_or_else(|| RowError::Key { key: key.clone() })?;
     match serde_wasm_bindgen::from_value(value.clone()) {
-        Ok(StoredValue { bytes, crc }) => Ok(Some(Row { key, value: RowValue { bytes, crc } })),
+        Ok(StoredValue { bytes, crc }) => Ok(Row { key, value: RowValue { bytes, crc } }),
         Err(source) => Err(RowError::Value { key, source }),
     }
 }

@@ -6,7 +6,6 @@ use frames::{
     Frame, OperationState, ProcessStatus, StoreFrame,
     action::{Action, ActionOutcome, Misuse},
 };
-use gloo_timers::future::TimeoutFuture;
 use port::Client;
 use protocol::{
     Answer, ClusterName, DiskKind, FromConductor, Hook, Notice, Query, QueryError, ReplayError,
@@ -24,37 +23,22 @@ use types::{
     settings::Settings,
     store::{AdminCommand, AdminRequest, ColumnFamily, Command, CommandResult, Region},
 };
-use wasm_bindgen::prelude::wasm_bindgen;
-use web_sys::{Worker, WorkerOptions, WorkerType};
-use worker::disk::Disk;
+
+use super::{controls::Controls, poll, spawn_worker, storage::load_disk};
 
 /// The region that every cluster starts with.
 pub(crate) const FIRST_REGION: RegionId = RegionId::new(1);
 
-/// Real-time limit for each wait, in microseconds.
-const TIMEOUT_US: u64 = 60_000_000;
-const POLL_INTERVAL_MS: u32 = 10;
 /// Simulation speed in thousandths of real time, so virtual time runs four times as fast.
 const SPEED_PERMILLE: u32 = 4_000;
 
-/// Starts a worker that runs this test binary in `role`.
-pub(crate) fn spawn_worker(role: &str) -> Worker {
-    let options = WorkerOptions::new();
-    options.set_type(WorkerType::Module);
-    options.set_name(role);
-    let worker = Worker::new_with_options("/wasm/worker.js", &options).expect("the worker starts");
-    worker.post_message(&wasm_bindgen::module()).expect("a module can be sent");
-    worker
-}
-
-/// The worker entry point, called by `worker.js`.
-#[wasm_bindgen]
-#[expect(unreachable_pub, reason = "`wasm_bindgen` exports only public functions")]
-pub fn start_worker() {
-    match port::worker_role().as_str() {
-        "replay" => worker::start_replay(),
-        _ => worker::start(),
-    }
+/// How a conductor opens its cluster.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(crate) enum Opening {
+    Running,
+    Paused,
+    /// Running, and taken over from the conductor that has it open.
+    TakeOver,
 }
 
 /// The messages received from the conductor.
@@ -64,10 +48,8 @@ struct Inbox {
     results: BTreeMap<RequestId, Result<ActionOutcome, Misuse>>,
     answers: BTreeMap<RequestId, Result<Answer, QueryError>>,
     replay: Option<Result<ReplayResult, ReplayError>>,
-    /// The store whose worker the test has made panic.
-    panicked: Option<StoreId>,
-    /// Why that store stopped, according to the conductor's notice.
-    stop: Option<Stop>,
+    /// Notices and other news about storage and tabs, or `None` if the test expects none.
+    notices: Option<Vec<FromConductor>>,
     /// Violations, crashed workers and other unexpected messages.
     errors: Vec<String>,
 }
@@ -87,11 +69,13 @@ impl Inbox {
                 | FromConductor::ReplayAt(_)
                 | FromConductor::Opened { disks: DiskKind::IndexedDb, .. },
             ) => {}
-            Ok(FromConductor::Notice(Notice::StoreStopped { store, stop }))
-                if self.panicked == Some(store) =>
-            {
-                self.stop = Some(stop);
-            }
+            Ok(
+                message @ (FromConductor::Notice(_)
+                | FromConductor::Opened { .. }
+                | FromConductor::StorageFull(_)
+                | FromConductor::OpenElsewhere
+                | FromConductor::TakenOver),
+            ) if self.notices.is_some() => self.notices.get_or_insert_default().push(message),
             other => self.errors.push(format!("{other:?}")),
         }
     }
@@ -99,6 +83,8 @@ impl Inbox {
 
 /// A running cluster. Dropping it terminates its workers.
 pub(crate) struct LiveCluster {
+    /// The controls of the conductor's worker.
+    pub(crate) controls: Controls,
     name: ClusterName,
     conductor: Client<ToConductor, FromConductor>,
     inbox: Rc<RefCell<Inbox>>,
@@ -107,8 +93,8 @@ pub(crate) struct LiveCluster {
 impl LiveCluster {
     /// Creates a cluster with a unique `name`, and waits for its first leader.
     pub(crate) async fn start(name: &str, settings: Settings) -> Self {
-        let name = ClusterName::try_from(name.to_owned()).expect("the name is valid");
-        let cluster = Self::open(name, settings, false);
+        let cluster = Self::spawn(name);
+        cluster.open(settings, Opening::Running);
         cluster.wait_for_leader().await;
         cluster
     }
@@ -116,27 +102,65 @@ impl LiveCluster {
     /// Reopens the cluster in new workers, as a reload does. Taking it over ensures that its latest
     /// state is saved first.
     pub(crate) async fn reload(self) -> Self {
-        let reopened = Self::open(self.name.clone(), Settings::default(), true);
+        let reopened = Self::spawn(self.name());
+        reopened.open(Settings::default(), Opening::TakeOver);
         reopened.wait_for_frame("reopened cluster", |_| Some(())).await;
         reopened
     }
 
-    fn open(name: ClusterName, settings: Settings, take_over: bool) -> Self {
+    /// Starts a conductor for the cluster `name`, without opening it.
+    pub(crate) fn spawn(name: &str) -> Self {
+        let name = ClusterName::try_from(name.to_owned()).expect("the name is valid");
         let worker = spawn_worker("conductor");
+        let controls = Controls::new(&worker);
         let inbox = Rc::new(RefCell::new(Inbox::default()));
         let receiver = Rc::clone(&inbox);
         let conductor = Client::new(worker, move |message| {
             receiver.borrow_mut().receive(message);
         });
-        conductor.send(&ToConductor::Open {
-            cluster: name.clone(),
+        Self { controls, name, conductor, inbox }
+    }
+
+    pub(crate) fn open(&self, settings: Settings, opening: Opening) {
+        self.send(&ToConductor::Open {
+            cluster: self.name.clone(),
             settings,
-            take_over,
-            is_paused: false,
+            take_over: opening == Opening::TakeOver,
+            is_paused: opening == Opening::Paused,
             recording: None,
         });
-        conductor.send(&ToConductor::Run(Run::Speed(SPEED_PERMILLE)));
-        Self { name, conductor, inbox }
+        self.send(&ToConductor::Run(Run::Speed(SPEED_PERMILLE)));
+    }
+
+    pub(crate) fn name(&self) -> &str {
+        self.name.as_str()
+    }
+
+    /// Keeps notices for [`LiveCluster::wait_for_message`]. Otherwise, they fail the test.
+    pub(crate) fn allow_notices(&self) {
+        self.inbox.borrow_mut().notices.get_or_insert_default();
+    }
+
+    /// Waits for a message that satisfies `is_wanted`, and removes it from the kept ones.
+    pub(crate) async fn wait_for_message(
+        &self,
+        is_wanted: impl Fn(&FromConductor) -> bool,
+    ) -> FromConductor {
+        let take = async || {
+            let mut inbox = self.inbox.borrow_mut();
+            let notices = inbox.notices.as_mut().expect("the test allows notices");
+            let position = notices.iter().position(&is_wanted).ok_or_else(|| notices.clone());
+            position.map(|position| notices.remove(position))
+        };
+        self.poll("expected message", take).await
+    }
+
+    pub(crate) async fn wait_for_notice(&self, is_wanted: impl Fn(&Notice) -> bool) -> Notice {
+        let is_wanted = |sent: &_| matches!(sent, FromConductor::Notice(it) if is_wanted(it));
+        let FromConductor::Notice(notice) = self.wait_for_message(is_wanted).await else {
+            unreachable!("only notices are wanted");
+        };
+        notice
     }
 
     pub(crate) fn send(&self, message: &ToConductor) {
@@ -149,17 +173,12 @@ impl LiveCluster {
         what: &str,
         probe: impl AsyncFn() -> Result<T, E>,
     ) -> T {
-        let deadline = port::real_us() + TIMEOUT_US;
-        loop {
+        let probe_and_ask_for_frame = async || {
             let errors = self.inbox.borrow().errors.clone();
             assert!(errors.is_empty(), "while waiting for {what}: {errors:?}");
-            match probe().await {
-                Ok(found) => return found,
-                Err(last) => assert!(port::real_us() < deadline, "no {what}: {last:?}"),
-            }
-            self.conductor.send(&ToConductor::Credit);
-            TimeoutFuture::new(POLL_INTERVAL_MS).await;
-        }
+            probe().await.inspect_err(|_| self.send(&ToConductor::Credit))
+        };
+        poll(what, probe_and_ask_for_frame).await
     }
 
     /// Waits until `find` returns `Some` for the latest frame, and returns that value.
@@ -191,9 +210,7 @@ impl LiveCluster {
     /// Reads a store's database directly, without asking a worker.
     pub(crate) async fn rows(&self, store: StoreId) -> Rows {
         let name = storage::store_storage_name(&self.name, store);
-        let disk = Disk::open(&name).await;
-        let image = disk.expect("the database opens").load().await;
-        let rows = image.expect("the database loads").rows.into_iter();
+        let rows = load_disk(&name).await.rows.into_iter();
         let decode = |row| (rows::decode(&row).expect("the row is valid"), row);
         Rows(rows.map(decode).map(|(content, row)| (row.key, content)).collect())
     }
@@ -313,11 +330,12 @@ impl LiveCluster {
 
     /// Makes a store's worker panic, and returns the reason that the conductor reports.
     pub(crate) async fn panic_store(&self, store: StoreId) -> Stop {
-        self.inbox.borrow_mut().panicked = Some(store);
-        let hook = Hook::PanicStore { store };
-        self.conductor.send(&ToConductor::Hook(hook));
-        let stop = async || self.inbox.borrow_mut().stop.take().ok_or(());
-        self.poll("notice about the panic", stop).await
+        self.allow_notices();
+        self.send(&ToConductor::Hook(Hook::PanicStore { store }));
+        match self.wait_for_notice(|_| true).await {
+            Notice::StoreStopped { store: stopped, stop } if stopped == store => stop,
+            other => panic!("expected {store} to stop, got {other:?}"),
+        }
     }
 
     /// Starts a crashed store, and waits until it has loaded its database.
