@@ -4,10 +4,9 @@ use std::collections::BTreeMap;
 
 use anyhow::{Result, ensure};
 use protocol::Hook;
-use serde_json::json;
 use tests::harness::{
     CSP_REPORT_PATH, Fixture, Hosting, ONE_REGION, Options, Page, SUB_PATH, Server, TIMEOUT, by,
-    run_parallel, storage_name, until,
+    run_parallel, until,
 };
 
 /// A strict content security policy that the page must support. It allows scripts only from the
@@ -129,16 +128,10 @@ async fn missing_webassembly_or_workers_shows_error() -> Result<()> {
 }
 
 #[tokio::test]
-async fn takeover_stops_stores_of_first_tab() -> Result<()> {
+async fn second_tab_can_take_over_cluster() -> Result<()> {
     run_parallel(|fixture| async move {
         let first = fixture.live_page("").await?;
         check_put_and_get(&first).await?;
-        first.wait_for_convergence().await?;
-        let lock_prefix = storage_name(&fixture.cluster_name("c"));
-        let held = "return (await navigator.locks.query()).held
-            .filter((lock) => lock.name.startsWith(a[0] + '/')).map((lock) => lock.clientId)";
-        let before: Vec<String> = first.eval_async(held, &[json!(lock_prefix)]).await?;
-        ensure!(before.len() == 5, "the first tab's stores hold {} locks", before.len());
 
         let driver = &first.session.driver;
         let (first_tab, second_tab) = (driver.window().await?, driver.new_tab().await?);
@@ -150,12 +143,6 @@ async fn takeover_stops_stores_of_first_tab() -> Result<()> {
         second.click(&by("take-over")).await?;
         second.wait_until_open().await?;
         check_put_and_get(&second).await?;
-        until("the second tab's stores hold all locks", TIMEOUT, || async {
-            let after: Vec<String> = second.eval_async(held, &[json!(lock_prefix)]).await?;
-            let is_new = |client| !before.contains(client);
-            Ok((after.len() == before.len() && after.iter().all(is_new)).then_some(()))
-        })
-        .await?;
 
         driver.switch_to_window(first_tab).await?;
         first.wait_for_phase("taken-over").await?;

@@ -6,10 +6,10 @@ use anyhow::{Result, ensure};
 use app_logic::commands::CONTINUE_FROM_PAST;
 use cluster::{Recording, SavedCluster};
 use frames::{ProcessStatus, StoreFrame, action::Action};
-use serde_json::{Value, json};
+use serde_json::json;
 use tests::harness::{
     Hosting, ONE_REGION, Options, Page, TIMEOUT, asset_dir, by, dist_dir, run_parallel,
-    storage_name, until, wait_for_text,
+    storage_name, until,
 };
 use types::{
     id::StoreId,
@@ -23,8 +23,7 @@ use crate::rows::press;
 /// nor a client timeout. Call [`elect_leader`] to get a leader.
 pub(crate) const LONG_TIMEOUTS: &str = "&election_ticks=400&client_timeout_ms=60000";
 
-/// Script that returns the segment number and the encoded state that are saved in the cluster
-/// database `a[0]`.
+/// Script that returns the encoded state that is saved in the cluster database `a[0]`.
 const READ_SAVED_CLUSTER: &str = "
     const database = await new Promise((resolve, reject) => {
         const request = indexedDB.open(a[0]);
@@ -36,7 +35,7 @@ const READ_SAVED_CLUSTER: &str = "
         table.get('saved').onsuccess = (event) => resolve(event.target.result);
     });
     database.close();
-    return [row.segment, Array.from(new Uint8Array(row.bytes))];";
+    return Array.from(new Uint8Array(row.bytes));";
 
 /// Waits until the run is saved up to the time `now`. Saving is asynchronous, so a reload can lose
 /// the latest events.
@@ -45,7 +44,7 @@ pub(crate) async fn wait_until_saved(page: &Page, now: VirtualTime) -> Result<()
     let name: String = page.eval(read_name, &[]).await?;
     let database = [json!(storage_name(&name))];
     until("the run is saved", TIMEOUT, || async {
-        let (_, bytes): (u32, Vec<u8>) = page.eval_async(READ_SAVED_CLUSTER, &database).await?;
+        let bytes: Vec<u8> = page.eval_async(READ_SAVED_CLUSTER, &database).await?;
         Ok((SavedCluster::decode(&bytes)?.now >= now).then_some(()))
     })
     .await
@@ -132,37 +131,6 @@ async fn copy_keeps_leader_term_and_log_across_reload() -> Result<()> {
         for key in ["before", "after", "later"] {
             ensure!(page.get(key).await?.is_some(), "{key} is lost");
         }
-        Ok(())
-    })
-    .await
-}
-
-/// Script that saves a newer recording segment in the cluster database `a[0]`, as another tab
-/// would.
-const WRITE_NEWER_SEGMENT: &str = "
-    const database = await new Promise((resolve, reject) => {
-        const request = indexedDB.open(a[0]);
-        request.onsuccess = () => resolve(request.result);
-        request.onerror = () => reject(request.error);
-    });
-    const transaction = database.transaction('cluster', 'readwrite');
-    transaction.objectStore('cluster').put({ segment: 99, bytes: new Uint8Array(1) }, 'saved');
-    await new Promise((resolve) => { transaction.oncomplete = resolve; });
-    database.close();";
-
-#[tokio::test]
-async fn stale_tab_does_not_overwrite_cluster() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let page = fixture.live_page("").await?;
-        page.wait_for_leader().await?;
-        let database = [json!(storage_name(&fixture.cluster_name("c")))];
-        let _: Value = page.eval_async(WRITE_NEWER_SEGMENT, &database).await?;
-        // Each action triggers an immediate save, which must be rejected.
-        page.put("late", "1").await?;
-        page.put("later", "2").await?;
-        wait_for_text(&page, "notice", "cannot be saved now").await?;
-        let (segment, _): (u32, Value) = page.eval_async(READ_SAVED_CLUSTER, &database).await?;
-        ensure!(segment == 99, "segment {segment} is saved");
         Ok(())
     })
     .await

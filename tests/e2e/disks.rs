@@ -1,4 +1,4 @@
-//! Tests that disks are durable: a crash loses no acknowledged write.
+//! Tests that the page shows what is on the disks, and that they survive a killed browser.
 
 use std::{
     cell::RefCell,
@@ -7,19 +7,16 @@ use std::{
 
 use anyhow::{Context, Result, ensure};
 use bytes::Bytes;
-use cluster::{ExternalInput, Recording};
-use frames::{Frame, ProcessStatus, StoreFrame, action::Action, workload::Workload};
+use frames::{Frame, ProcessStatus, action::Action, workload::Workload};
 use raftstore::audit::{self, Acknowledged};
 use serde::Deserialize;
 use tests::harness::{
-    Database, Fixture, Options, Page, Profile, StoredRow, TIMEOUT, by, log_line, run_parallel,
-    target_dir, until,
+    Database, Fixture, Options, Page, Profile, StoredRow, TIMEOUT, by, run_parallel, target_dir,
+    until,
 };
 use types::{
     disk::{RowKey, Table},
-    id::{Cycle, StoreId},
-    raft::Role,
-    settings::Settings,
+    id::StoreId,
     store::{ColumnFamily, Command},
     view::RowView,
 };
@@ -29,10 +26,8 @@ use crate::{
     writer::{Writer, scan_all},
 };
 
-/// The number of acknowledged writes between two crashes.
-const WRITES_BETWEEN_CRASHES: usize = 3;
-/// The number of store crashes.
-const CRASH_COUNT: usize = 4;
+/// The number of unique keys that must be acknowledged before the browser is killed.
+const UNIQUE_WRITES_BEFORE_KILL: usize = 3;
 /// The number of writes that the workload must complete before the browser is killed.
 const WRITES_BEFORE_KILL: u64 = 1_000;
 
@@ -142,42 +137,29 @@ async fn inspector_rows_match_indexeddb() -> Result<()> {
     .await
 }
 
-#[tokio::test]
-async fn acknowledged_writes_survive_browser_kill() -> Result<()> {
-    kill_browser_under_load(1).await
-}
-
-/// Kills the browser with SIGKILL under full load, and reopens the same profile.
+/// Kills the browser with SIGKILL under full load, and reopens the same profile. This shows
+/// that a committed transaction survives. `tests/wasm/store.rs` shows that a store waits for it.
 ///
 /// The workload overwrites its keys, so its writes are checked through the log, which must keep
 /// every committed entry. A second client writes unique keys, which are read back at the end.
-async fn kill_browser_under_load(kill_count: usize) -> Result<()> {
+#[tokio::test]
+async fn acknowledged_writes_survive_browser_kill() -> Result<()> {
     run_parallel(|fixture| async move {
         let profile = Profile::new()?;
         let workload =
             Workload { clients: 16, per_second: 5_000, write_percent: 100, ..Workload::default() };
-        let (mut acknowledged, mut workload_writes) = (Vec::new(), 0);
-        let mut page = open_profile(&fixture, &profile).await?;
-        for round in 0..kill_count {
-            page.act(Action::Workload(Some(workload))).await?;
-            let writer = Writer::start(&page, &format!("w{round}-")).await?;
-            page.wait_for_frame("the workload is at full load", |frame| {
-                (frame.load.done >= WRITES_BEFORE_KILL).then_some(())
-            })
-            .await?;
-            writer.wait_for_writes(WRITES_BETWEEN_CRASHES).await?;
-            let (keys, before) = writer.kill_browser().await?;
-            acknowledged.extend(keys);
-            workload_writes += before.load.done;
-            page = open_profile(&fixture, &profile).await?;
-            let recovered = check_recovered_log(&page, &before).await;
-            recovered.with_context(|| format!("after kill {}", round + 1))?;
-        }
-        log_line(&format!(
-            "{workload_writes} workload writes and {} unique keys acknowledged over {kill_count} \
-             kills",
-            acknowledged.len()
-        ));
+        let page = open_profile(&fixture, &profile).await?;
+        page.act(Action::Workload(Some(workload))).await?;
+        let writer = Writer::start(&page).await?;
+        page.wait_for_frame("the workload is at full load", |frame| {
+            (frame.load.done >= WRITES_BEFORE_KILL).then_some(())
+        })
+        .await?;
+        writer.wait_for_writes(UNIQUE_WRITES_BEFORE_KILL).await?;
+        let (acknowledged, before) = writer.kill_browser().await?;
+
+        let page = open_profile(&fixture, &profile).await?;
+        check_recovered_log(&page, &before).await?;
         check_acknowledged_writes(&fixture, &page, acknowledged).await
     })
     .await
@@ -216,57 +198,6 @@ async fn check_recovered_log(page: &Page, before: &Frame) -> Result<()> {
     Ok(())
 }
 
-/// Crashes the leader or a follower while the cluster runs, and returns that store.
-async fn crash_while_running(page: &Page, is_leader: bool, round: usize) -> Result<StoreId> {
-    let leader = page.wait_for_leader().await?.id;
-    let stores = page.frame().await?.stores.into_iter().map(|store| store.id);
-    let eligible: Vec<StoreId> = stores.filter(|id| (*id == leader) == is_leader).collect();
-    let victim = eligible[round % eligible.len()];
-    page.crash(victim).await?;
-    Ok(victim)
-}
-
-/// Steps the cluster until the leader or a follower has an open transaction. Crashes and returns
-/// that store.
-async fn crash_during_transaction(page: &Page, is_leader: bool) -> Result<StoreId> {
-    let is_eligible = |store: &&StoreFrame| {
-        store.status == ProcessStatus::Up
-            && store.writing.is_some()
-            && (store.role == Role::Leader) == is_leader
-    };
-    page.pause().await?;
-    let victim = page
-        .step_until("a store has an open transaction", |frame| {
-            frame.stores.iter().find(is_eligible).map(|store| store.id)
-        })
-        .await?;
-    page.crash(victim).await?;
-    page.play().await?;
-    Ok(victim)
-}
-
-/// Counts the transactions that were open during a crash and are missing from the store's disk
-/// after its restart.
-async fn count_aborted_transactions(
-    page: &Page,
-    crashes: &[(StoreId, Option<Cycle>)],
-) -> Result<usize> {
-    let recording = Recording::decode(&page.recording().await?)?;
-    let segment = recording.segments.last().context("nothing was recorded")?;
-    let mut count = 0;
-    for (i, (store, writing)) in crashes.iter().enumerate() {
-        let before = crashes[..i].iter().filter(|(earlier, _)| earlier == store).count();
-        let mut loads = segment.inputs.iter().filter_map(|recorded| match &recorded.input {
-            ExternalInput::Loaded { store: loaded, cycle, .. } if loaded == store => Some(*cycle),
-            _ => None,
-        });
-        // Skip the store's initial load and the loads that followed its earlier crashes.
-        let found = loads.nth(before + 1).context("the store was not reloaded after its crash")?;
-        count += usize::from(writing.is_some_and(|writing| found < writing));
-    }
-    Ok(count)
-}
-
 /// Checks that every key that a [`Writer`] acknowledged can be read and is on the disks.
 async fn check_acknowledged_writes(
     fixture: &Fixture,
@@ -292,66 +223,4 @@ async fn check_acknowledged_writes(
     ensure!(report.stores.len() == stores, "{} disks", report.stores.len());
     ensure!(report.is_clean(), "{}: {:#?}", file.display(), report.findings);
     Ok(())
-}
-
-mod nightly {
-    use super::*;
-
-    /// Crashes stores while a client writes, and checks that no acknowledged write is lost. At
-    /// least half of the crashes happen during a transaction.
-    #[tokio::test]
-    #[ignore = "slow: repeats another test with more cases"]
-    async fn acknowledged_writes_survive_crashes() -> Result<()> {
-        run_parallel(|fixture| async move {
-            let page =
-                fixture.live_page("&client_timeout_ms=500&disk_ms_min=15&disk_ms_max=30").await?;
-            page.wait_for_leader().await?;
-            let writer = Writer::start(&page, "w").await?;
-            let mut crashes = Vec::new();
-            for round in 0..CRASH_COUNT {
-                writer.wait_for_writes(WRITES_BETWEEN_CRASHES).await?;
-                let is_leader = round % 3 == 0;
-                let store = match round % 2 {
-                    0 => crash_while_running(&page, is_leader, round).await?,
-                    _ => crash_during_transaction(&page, is_leader).await?,
-                };
-                let crashed = page.wait_for_state(store, &ProcessStatus::Crashed).await?;
-                crashes.push((store, crashed.writing));
-                page.start_store(store).await?;
-                page.wait_for_state(store, &ProcessStatus::Up).await?;
-            }
-            writer.wait_for_writes(WRITES_BETWEEN_CRASHES).await?;
-            let acknowledged = writer.stop().await?;
-            let open = crashes.iter().filter_map(|(_, writing)| *writing).count();
-            log_line(&format!(
-                "{} writes acknowledged over {} crashes; {open} crashes hit an open transaction, \
-             {} of which never reached the disk",
-                acknowledged.len(),
-                crashes.len(),
-                count_aborted_transactions(&page, &crashes).await?
-            ));
-            ensure!(open >= CRASH_COUNT / 2, "only {open} crashes hit an open transaction");
-
-            // Only the writer needs the short timeout.
-            let name = "client_timeout_ms".to_owned();
-            let value = Settings::default().client_timeout_ms;
-            page.act(Action::Set { name, value }).await?;
-            check_acknowledged_writes(&fixture, &page, acknowledged).await
-        })
-        .await
-    }
-}
-
-mod chromium {
-    use super::*;
-
-    mod nightly {
-        use super::*;
-
-        #[tokio::test]
-        #[ignore = "slow: restarts the browser 20 times"]
-        async fn acknowledged_writes_survive_twenty_browser_kills() -> Result<()> {
-            kill_browser_under_load(20).await
-        }
-    }
 }

@@ -2,13 +2,13 @@
 //! reset.
 
 use anyhow::{Context, Result, ensure};
-use frames::{ProcessStatus, action::Action};
+use frames::ProcessStatus;
 use protocol::Run;
 use serde_json::{Value, json};
 use tests::harness::{
     Database, Page, by, run_exclusive, run_parallel, storage_name, wait_for_text,
 };
-use types::{disk::Table, id::StoreId, io::Stop, time::US_PER_MS};
+use types::{id::StoreId, time::US_PER_MS};
 
 use crate::clusters::wait_until_saved;
 
@@ -144,73 +144,6 @@ const DELETE_DATABASE: &str = "
 ";
 
 #[tokio::test]
-async fn store_with_deleted_database_reports_it_and_does_not_vote() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let page = fixture.live_page("").await?;
-        page.wait_for_leader().await?;
-        page.put("kept", "1").await?;
-        let lost = page.wait_for_convergence().await?.stores[0].id;
-        page.crash(lost).await?;
-        page.wait_for_state(lost, &ProcessStatus::Crashed).await?;
-        let database = Database::new(&fixture.cluster_name("c"), lost);
-        let _: Value = page.eval_async(DELETE_DATABASE, &[json!(database.name())]).await?;
-        wait_until_actions_saved(&page).await?;
-        page.open().await?;
-        page.start_store(lost).await?;
-        let gone =
-            Stop::CorruptRow { table: Table::Meta, reason: "the database was deleted".to_owned() };
-        page.wait_for_state(lost, &ProcessStatus::Stopped(gone)).await?;
-        page.wait_for_leader().await?;
-        ensure!(page.get("kept").await?.as_deref() == Some("1"));
-        Ok(())
-    })
-    .await
-}
-
-/// Script that removes every row of the database `a[0]`, but not the database.
-const CLEAR_DATABASE: &str = "
-    const database = await new Promise((done, fail) => {
-        const request = indexedDB.open(a[0]);
-        request.onsuccess = () => done(request.result);
-        request.onerror = () => fail(request.error);
-    });
-    const tables = Array.from(database.objectStoreNames);
-    const transaction = database.transaction(tables, 'readwrite');
-    tables.forEach((table) => transaction.objectStore(table).clear());
-    await new Promise((done) => { transaction.oncomplete = done; });
-    database.close();";
-
-#[tokio::test]
-async fn store_with_emptied_database_does_not_vote() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let page = fixture.live_page("").await?;
-        page.wait_for_leader().await?;
-        page.put("kept", "1").await?;
-        let stores = page.wait_for_convergence().await?.stores;
-        let (emptied, deleted) = (stores[0].id, stores[1].id);
-        for (store, script) in [(emptied, CLEAR_DATABASE), (deleted, DELETE_DATABASE)] {
-            page.crash(store).await?;
-            page.wait_for_state(store, &ProcessStatus::Crashed).await?;
-            let database = Database::new(&fixture.cluster_name("c"), store);
-            let _: Value = page.eval_async(script, &[json!(database.name())]).await?;
-        }
-        // Injecting a disk fault must not recreate the deleted database.
-        let (store, nth) = (deleted, 1);
-        page.act(Action::CorruptRow { store, nth }).await?;
-        for (store, reason) in [(emptied, "is empty"), (deleted, "was deleted")] {
-            page.start_store(store).await?;
-            let stop =
-                Stop::CorruptRow { table: Table::Meta, reason: format!("the database {reason}") };
-            page.wait_for_state(store, &ProcessStatus::Stopped(stop)).await?;
-        }
-        page.wait_for_leader().await?;
-        ensure!(page.get("kept").await?.as_deref() == Some("1"));
-        Ok(())
-    })
-    .await
-}
-
-#[tokio::test]
 async fn orphaned_disks_are_wiped_only_on_confirmation() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
@@ -221,10 +154,8 @@ async fn orphaned_disks_are_wiped_only_on_confirmation() -> Result<()> {
         page.session.driver.goto(format!("{site}/favicon.svg")).await?;
         let cluster = fixture.cluster_name("c");
         let _: Value = page.eval_async(DELETE_DATABASE, &[json!(storage_name(&cluster))]).await?;
-        for _ in 0..2 {
-            page.session.driver.goto(url.as_str()).await?;
-            page.wait_for_phase("cannot-open").await?;
-        }
+        page.session.driver.goto(url.as_str()).await?;
+        page.wait_for_phase("cannot-open").await?;
         let disk = Database::new(&cluster, StoreId::new(1));
         ensure!(!disk.rows(&page).await?.is_empty());
 

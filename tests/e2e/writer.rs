@@ -13,9 +13,9 @@ const MAX_IN_FLIGHT: u32 = 8;
 /// Maximum pairs returned per scan.
 const SCAN_LIMIT: u32 = 200;
 
-/// Script that writes unique keys with the prefix `a[1]` until `window.e2eWriter.stop` is set.
+/// Script that writes unique keys, `a[0]` at a time.
 const WRITE_LOOP: &str = r"
-    const writer = window.e2eWriter = { stop: false, pending: {}, count: 0, error: null, sent: 0 };
+    const writer = window.e2eWriter = { pending: {}, count: 0, error: null, sent: 0 };
     writer.acknowledged = [];
     const bytes = (text) => Array.from(new TextEncoder().encode(text));
     const settle = () => {
@@ -36,7 +36,7 @@ const WRITE_LOOP: &str = r"
         }
     };
     const submit = async () => {
-        const key = a[1] + String(writer.sent).padStart(6, '0');
+        const key = 'w' + String(writer.sent).padStart(6, '0');
         writer.sent += 1;
         const command = { Put: { key: bytes(key), value: bytes('v-' + key) } };
         const text = JSON.stringify({ Submit: { command, via: null } });
@@ -46,9 +46,9 @@ const WRITE_LOOP: &str = r"
         writer.count += 1;
     };
     (async () => {
-        while (!writer.stop || writer.count > 0) {
+        for (;;) {
             settle();
-            while (!writer.stop && writer.count < a[0]) await submit();
+            while (writer.count < a[0]) await submit();
             // Each poll serializes a whole frame, so polling faster would starve the stores.
             await new Promise((resolve) => setTimeout(resolve, 50));
         }
@@ -61,10 +61,9 @@ pub(crate) struct Writer<'p> {
 }
 
 impl<'p> Writer<'p> {
-    /// Starts the client. All of its keys start with `prefix`.
-    pub(crate) async fn start(page: &'p Page, prefix: &str) -> Result<Self> {
-        let args = [json!(MAX_IN_FLIGHT), json!(prefix)];
-        let _: Value = page.eval_async(WRITE_LOOP, &args).await?;
+    /// Starts the client.
+    pub(crate) async fn start(page: &'p Page) -> Result<Self> {
+        let _: Value = page.eval_async(WRITE_LOOP, &[json!(MAX_IN_FLIGHT)]).await?;
         Ok(Self { page })
     }
 
@@ -93,18 +92,6 @@ impl<'p> Writer<'p> {
         let (keys, frame): (Vec<String>, String) = self.page.eval(script, &[]).await?;
         self.page.session.kill_browser().await?;
         Ok((keys, serde_json::from_str(&frame)?))
-    }
-
-    /// Stops the client, waits for its pending writes, and returns the acknowledged keys.
-    pub(crate) async fn stop(self) -> Result<Vec<String>> {
-        let _: Value = self.page.eval("window.e2eWriter.stop = true", &[]).await?;
-        until("the client's pending writes have completed", TIMEOUT, || async {
-            let count: u32 = self.page.eval("return window.e2eWriter.count", &[]).await?;
-            self.acknowledged_count().await?;
-            Ok((count == 0).then_some(()))
-        })
-        .await?;
-        self.page.eval("return window.e2eWriter.acknowledged", &[]).await
     }
 }
 

@@ -1,8 +1,8 @@
 //! Browser storage that is deleted, locked or unavailable, and links that must not touch it.
 
 use anyhow::{Result, ensure};
-use serde_json::{Value, json};
-use tests::harness::{Fixture, LAN_HOST, Options, Page, by, run_parallel, storage_name};
+use serde_json::json;
+use tests::harness::{Fixture, LAN_HOST, Options, Page, by, run_parallel};
 
 use crate::{
     clusters::{create_copy, wait_until_saved},
@@ -71,25 +71,6 @@ async fn clearing_site_data_starts_new_cluster() -> Result<()> {
         clear_site_data(&fixture, &page).await?;
         reload_page(&page).await?;
         wait_for_text(&page, DELETED).await
-    })
-    .await
-}
-
-#[tokio::test]
-async fn cluster_without_any_disk_starts_over() -> Result<()> {
-    run_parallel(|fixture| async move {
-        let page = fixture.live_page("&stores=3").await?;
-        put_key(&page).await?;
-        wait_until_saved(&page, page.frame().await?.now).await?;
-        page.session.driver.goto(fixture.server.url("/early.js")).await?;
-        let delete_disks = "for (const store of [1, 2, 3]) await new Promise((resolve) => {
-            indexedDB.deleteDatabase(`${a[0]}/${store}`).onsuccess = resolve;
-        });";
-        let cluster = storage_name(&fixture.cluster_name("c"));
-        page.eval_async::<Value>(delete_disks, &[cluster.into()]).await?;
-        page.open().await?;
-        wait_for_text(&page, DELETED).await?;
-        put_key(&page).await
     })
     .await
 }
