@@ -439,7 +439,7 @@ mod wiping {
         let ActionOutcome::StoreAssigned(replacement) = outcome else {
             panic!("expected a new store, got {outcome:?}");
         };
-        cluster.start_store(replacement).await;
+        cluster.wait_until_up(replacement).await;
         assert!(!has_data("wipe").await);
     }
 

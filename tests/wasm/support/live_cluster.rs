@@ -341,6 +341,10 @@ impl LiveCluster {
     /// Starts a crashed store, and waits until it has loaded its database.
     pub(crate) async fn start_store(&self, store: StoreId) {
         self.act(Action::Start { store }).await;
+        self.wait_until_up(store).await;
+    }
+
+    pub(crate) async fn wait_until_up(&self, store: StoreId) {
         let is_up = |frame: &Frame| {
             let found = frame.stores.iter().find(|found| found.id == store)?;
             (found.status == ProcessStatus::Up).then_some(())
