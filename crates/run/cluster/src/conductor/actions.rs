@@ -31,6 +31,7 @@ impl Conductor {
     /// Returns [`Misuse`] if the action is not valid in the current state, which is left unchanged.
     pub fn act(&mut self, action: Action) -> Result<ActionOutcome, Misuse> {
         let outcome = self.execute_action(action)?;
+        self.last_change = self.now;
         self.review_requests();
         Ok(outcome)
     }

@@ -40,6 +40,7 @@ impl Conductor {
             run_hash: self.run_hash,
             pace: Pace {
                 auto_permille: self.auto_speed_permille(),
+                last_change: self.last_change,
                 next_event: self.next_event_time(),
                 ..Pace::default()
             },

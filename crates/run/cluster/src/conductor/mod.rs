@@ -87,6 +87,9 @@ pub struct Conductor {
     region: Region,
     event: EventId,
     now: VirtualTime,
+    /// When the latest event or action happened. Only frames report it.
+    #[serde(skip)]
+    last_change: VirtualTime,
     run_hash: u64,
     rng: Rng,
     queue: Queue,
@@ -179,6 +182,7 @@ impl Conductor {
             workload: saved.workload,
             event: EventId { segment, seq: 0 },
             now: saved.now,
+            last_change: saved.now,
             run_hash: codec::hash_of(&SavedCluster { incidents: Vec::new(), ..saved.clone() }),
             rng: Rng::new(&("conductor", settings.seed, segment)),
             queue: Queue::default(),

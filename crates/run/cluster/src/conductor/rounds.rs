@@ -109,6 +109,7 @@ impl Conductor {
         if !blockers.is_empty() {
             return Next::Held(blockers);
         }
+        self.last_change = self.now;
         let mut pending_requests = PendingRequests::default();
         // An event can cancel a later one in this round; for example, stopping a store cancels its
         // timer. Newly scheduled events sort after `last`.

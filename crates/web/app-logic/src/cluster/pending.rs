@@ -61,9 +61,9 @@ impl Pending {
         }
     }
 
-    /// Drops the actions that a new frame reflects.
-    pub(crate) fn drop_applied(&mut self) {
-        self.actions.retain(|pending| !pending.is_done);
+    /// Drops the actions that a new frame reflects, and returns whether there were any.
+    pub(crate) fn drop_applied(&mut self) -> bool {
+        self.actions.extract_if(.., |pending| pending.is_done).count() > 0
     }
 }
 

@@ -28,7 +28,7 @@ use crate::{
         steps::StepsMsg,
     },
     run::{
-        Phase,
+        Phase, SessionChange,
         notices::PageNotice,
         opening::{self, Resumed},
         queries::Purpose,
@@ -100,24 +100,40 @@ impl Model {
     }
 
     fn on_frame(&mut self, frame: Frame) {
-        let Page { session, overlay, real_ms, .. } = &mut self.page;
-        let previous = session.live.newest.clone();
-        let has_finding =
-            previous.as_ref().is_some_and(|previous| checks::has_new_finding(previous, &frame));
+        let Page { session, real_ms, .. } = &mut self.page;
+        let is_first = session.frame().is_none();
         session.on_live_frame(frame, *real_ms);
-        if !session.is_present() {
-            return;
+        if is_first {
+            self.on_present_displayed(None);
         }
+        self.display_reached_frames();
+    }
+
+    /// Displays the frames that the playhead has reached, and lets the features see each one.
+    pub(super) fn display_reached_frames(&mut self) {
+        while let Some(previous) = self.page.session.display_next_frame(self.page.real_ms) {
+            if self.session.is_present() {
+                self.on_present_displayed(Some(previous));
+            } else {
+                self.page.session.changes.push(SessionChange::Position);
+            }
+            self.drain_requests();
+        }
+    }
+
+    fn on_present_displayed(&mut self, previous: Option<Rc<Frame>>) {
+        let Page { session, overlay, .. } = &mut self.page;
+        session.ensure_selection();
         if selected_message(overlay.as_ref()).is_some_and(|key| {
             session.frame().and_then(|frame| InspectedMessage::new(frame, key)).is_none()
         }) {
             *overlay = None;
         }
-        if has_finding {
-            self.reveal_checks();
-        }
         if let Some(previous) = previous {
-            self.request(RegionMsg::Advanced(previous.clone()));
+            if session.frame().is_some_and(|frame| checks::has_new_finding(&previous, frame)) {
+                self.reveal_checks();
+            }
+            self.request(RegionMsg::Advanced(previous));
             self.request(GuideMsg::Advanced);
         }
         self.request(SettingsMsg::Advanced);
@@ -177,7 +193,10 @@ impl Model {
         match result {
             // Only the conductor and tests ask for these.
             Ok(ReplayResult::Moved | ReplayResult::Replayed(..)) => {}
-            Ok(ReplayResult::Frame(frame)) => session.on_seek_result(id, Ok(frame)),
+            Ok(ReplayResult::Frame(frame)) => {
+                session.on_seek_result(id, Ok(frame), self.page.real_ms);
+                self.display_reached_frames();
+            }
             Ok(ReplayResult::Overview(overview)) => session.on_run_opened(Ok(overview)),
             Ok(ReplayResult::Link(link)) => self.on_link(purpose, link),
             Ok(ReplayResult::Figure(draft)) => self.request(ShareMsg::Drafted(draft)),
@@ -218,7 +237,7 @@ impl Model {
     fn on_job_failed(&mut self, id: RequestId, purpose: &Purpose, error: ReplayError) {
         let session = &mut self.page.session;
         match *purpose {
-            Purpose::Moment => session.on_seek_result(id, Err(error)),
+            Purpose::Moment => session.on_seek_result(id, Err(error), self.page.real_ms),
             Purpose::OpenRun => session.on_run_opened(Err(error)),
             Purpose::Share => self.request(ShareMsg::Encoded(Err(error))),
             Purpose::HostLink(request) => self.request(HostMsg::Encoded(request, Err(error))),

@@ -140,7 +140,7 @@ impl Model {
         match msg {
             PlayerMsg::PlayOrPause => session.play_or_pause(*real_ms),
             PlayerMsg::Back => session.show_previous_waypoint(),
-            PlayerMsg::Next => session.show_next_waypoint(),
+            PlayerMsg::Next => session.show_next_waypoint(*real_ms),
             PlayerMsg::ShowWaypoint(index) => session.show_waypoint(index),
             PlayerMsg::GoTo(goal) => session.seek(goal, None),
             PlayerMsg::Scrub(at) => session.scrub(at),

@@ -24,6 +24,10 @@ pub enum Event {
     Refresh,
     /// The next playback frame is due.
     AdvancePlayback,
+    /// The playhead has reached a frame that is not displayed yet.
+    Playhead,
+    /// Whether the page is visible, and the user has not asked for reduced motion.
+    Motion(bool),
     /// The symptom finder's answer, or why it could not be loaded.
     Finder(Result<Answer, WorkerError>),
     /// A message from the lesson worker.

@@ -18,6 +18,8 @@ mod workers;
 
 use std::ops::Deref;
 
+use protocol::lesson::LessonView;
+
 use crate::{
     Effect, Event, Page,
     features::{
@@ -41,6 +43,8 @@ pub struct Preferences {
 pub struct Model {
     page: Page,
     reload: Reload,
+    /// What a lesson shows next, once the picture has caught up with its script.
+    lesson_view: Option<Box<LessonView>>,
     /// The requests that the current step has led to.
     requests: Vec<Request>,
 }
@@ -62,6 +66,7 @@ impl Model {
     pub fn update(&mut self, event: Event, real_ms: f64) -> Vec<Effect> {
         self.page.real_ms = real_ms;
         self.on_event(event);
+        self.show_lesson_view();
         self.drain_requests();
         self.finish_restore();
         self.autosave_challenge();
@@ -107,6 +112,8 @@ impl Model {
             Event::Scenario(text) => opening::on_scenario(session, &text),
             Event::Recording(result) => opening::on_recording(session, result),
             Event::AdvancePlayback => session.advance_playback(*real_ms),
+            Event::Playhead => self.display_reached_frames(),
+            Event::Motion(has_motion) => session.has_motion = has_motion,
             Event::Refresh => {
                 session.expire_pending_speed();
                 self.request(InspectorMsg::Poll);

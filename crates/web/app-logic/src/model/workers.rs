@@ -4,7 +4,7 @@ use std::rc::Rc;
 
 use protocol::{
     Notice,
-    lesson::{FromLesson, GoalResult, LessonView},
+    lesson::{FromLesson, GoalResult},
 };
 
 use crate::{
@@ -21,7 +21,7 @@ impl Model {
     pub(super) fn on_lesson_message(&mut self, message: FromLesson) {
         let expects_file = self.session.queries.is_pending(&Purpose::File);
         match message {
-            FromLesson::Show(view) => self.on_lesson_view(*view),
+            FromLesson::Show(view) => self.lesson_view = Some(view),
             FromLesson::Index(index) => self.request(LessonMsg::Index(index)),
             FromLesson::Passages { id, passages } => {
                 self.request(LessonMsg::Passages { id, passages });
@@ -47,8 +47,15 @@ impl Model {
         }
     }
 
-    fn on_lesson_view(&mut self, view: LessonView) {
+    /// A step's text describes where the script has paused, so it waits for that frame.
+    pub(super) fn show_lesson_view(&mut self) {
         let session = &mut self.page.session;
+        if session.has_backlog() && !session.is_running() {
+            return;
+        }
+        let Some(view) = self.lesson_view.take() else {
+            return;
+        };
         opening::on_lesson_step(session, &view);
         // The lesson's text explains the failures that its script causes.
         session.notices.retain(|notice| {
@@ -57,6 +64,6 @@ impl Model {
                 PageNotice::AdminFailed(..) | PageNotice::Notice(Notice::StoreStopped { .. })
             )
         });
-        self.request(LessonMsg::Show(Rc::new(view)));
+        self.request(LessonMsg::Show(Rc::from(view)));
     }
 }

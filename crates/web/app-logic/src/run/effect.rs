@@ -27,6 +27,11 @@ pub enum Effect {
     Picture(Picture),
     /// Schedule an `Event::AdvancePlayback` for the next playback step.
     AdvancePlayback,
+    /// Schedule an `Event::Playhead`, in place of any earlier one.
+    AwaitPlayhead {
+        /// The delay, in real milliseconds.
+        ms: u32,
+    },
     /// Send a message to the lesson worker.
     Lesson(Box<ToLesson>),
     /// Fetch the list of lessons.

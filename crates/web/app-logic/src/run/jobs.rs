@@ -3,7 +3,7 @@
 use protocol::{ReplayJob, RequestId, ToConductor};
 use types::time::VirtualTime;
 
-use crate::run::{Session, SessionChange, queries::Purpose};
+use crate::run::{Session, SessionChange, backlog::Transition, queries::Purpose};
 
 impl Purpose {
     /// Whether the request's result will replace the displayed run or time.
@@ -67,7 +67,7 @@ impl Session {
         }
         if let Some(goal) = self.displayed_position() {
             // The new replay worker has no position yet.
-            self.queue_seek(goal, None);
+            self.queue_seek(goal, None, Transition::Jump);
         }
     }
 

@@ -8,12 +8,12 @@ use protocol::Notice;
 use crate::{
     Effect,
     cluster::pending::Pending,
-    run::{Phase, Session, SessionChange},
+    run::{Phase, Session, SessionChange, backlog::Transition},
 };
 
 impl Session {
     pub(crate) fn on_live_frame(&mut self, frame: Frame, real_ms: f64) {
-        self.pending.drop_applied();
+        let has_action = self.pending.drop_applied();
         self.expire_pending_speed();
         self.time.monitor.record(&frame, real_ms);
         let is_other_run = self.live.newest.as_ref().is_some_and(|previous| {
@@ -36,12 +36,14 @@ impl Session {
             self.live.history.feed.record_reload(frame.now);
         }
         self.live.history.record(&frame);
+        if self.is_present() {
+            // The result of a click must not wait for the animation.
+            let transition = if has_action { Transition::Jump } else { Transition::Play };
+            self.approach(&frame, transition, real_ms);
+        }
         self.live.newest = Some(Rc::new(frame));
         if self.phase == Phase::Opening {
             self.phase = Phase::Open;
-        }
-        if self.is_present() {
-            self.ensure_selection();
         }
     }
 

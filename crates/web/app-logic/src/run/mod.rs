@@ -13,6 +13,7 @@ use crate::{
     Effect,
     cluster::{Cluster, pending::Pending},
     run::{
+        backlog::Backlog,
         history::History,
         notices::{PageNotice, ShownNotice},
         opening::{Deferred, Resumed},
@@ -26,6 +27,7 @@ use crate::{
 
 mod actions;
 mod admin;
+mod backlog;
 mod challenge;
 mod content;
 pub(crate) mod effect;
@@ -40,6 +42,7 @@ mod permission;
 mod phase;
 mod playback;
 mod player;
+mod playhead;
 pub mod queries;
 mod recording;
 mod sandbox;
@@ -61,6 +64,7 @@ pub use self::{
     opening::{Opening, Origin},
     phase::Phase,
     player::Player,
+    playhead::Playhead,
     recording::{Recording, Source},
     sandbox::{Sandbox, opens_sandbox},
     shared_view::SharedView,
@@ -144,6 +148,9 @@ pub struct Session {
     pub notices: Vec<ShownNotice>,
     pub(crate) live: RunState,
     pub(crate) displayed: Displayed,
+    backlog: Backlog,
+    /// Whether time plays. It jumps if the page is hidden, or if the user prefers reduced motion.
+    pub(crate) has_motion: bool,
     pub(crate) selected: Option<StoreId>,
     pub(crate) pending: Pending,
     pub(crate) time: TimeControl,
@@ -196,6 +203,7 @@ impl Session {
 
     /// Opens, replaces or closes the player, and returns the previous one.
     pub(crate) fn replace_player(&mut self, new: Option<Player>) -> Option<Player> {
+        self.skip_backlog();
         match &mut self.displayed {
             Displayed::Sandbox(Sandbox { player, .. }) => std::mem::replace(player, new),
             displayed => {
@@ -231,11 +239,6 @@ impl Session {
         self.recording().map_or(&self.live, |recording| &recording.run)
     }
 
-    /// The displayed frame, or `None` until the conductor has sent one.
-    pub fn frame(&self) -> Option<&Rc<Frame>> {
-        self.player().map(|player| &player.frame).or(self.live.newest.as_ref())
-    }
-
     /// The last frame of the displayed run, also while an earlier one is displayed.
     pub fn newest_frame(&self) -> Option<&Rc<Frame>> {
         self.displayed_run().newest.as_ref()
@@ -260,7 +263,7 @@ impl Session {
     }
 
     /// Selects the leader, unless a store of the displayed cluster is selected.
-    fn ensure_selection(&mut self) {
+    pub(crate) fn ensure_selection(&mut self) {
         if self.selected.is_none_or(|store| self.cluster().store(store).is_none()) {
             self.select_leader();
         }

@@ -90,8 +90,8 @@ impl Session {
             recording: Some(Box::new(recording)),
             ..Player::new(newest, resumes)
         }));
-        self.changes.extend([SessionChange::Run, SessionChange::Opened]);
-        self.show_frame(frame);
+        self.changes.extend([SessionChange::Run, SessionChange::Opened, SessionChange::Position]);
+        self.set_player_frame(frame);
         self.select_leader();
 
         match (self.deferred.at.take(), waypoint) {

@@ -6,7 +6,7 @@ use types::time::VirtualTime;
 
 use crate::{
     Effect,
-    run::{Player, Session, player::Cursor, speed::Speed},
+    run::{Player, Session, backlog::Transition, player::Cursor, speed::Speed},
 };
 
 /// At the automatic speed, the longest real time from one waypoint to the next, in milliseconds.
@@ -29,12 +29,34 @@ pub(crate) struct Playing {
     reading_until_ms: f64,
     /// Whether an `Effect::AdvancePlayback` is pending.
     is_scheduled: bool,
+    /// Whether playback ends at the next waypoint, as it does for *Next*.
+    stops_at_next: bool,
+}
+
+impl Playing {
+    const fn new(real_ms: f64) -> Self {
+        Self {
+            last_ms: real_ms,
+            reading_until_ms: real_ms,
+            is_scheduled: false,
+            stops_at_next: false,
+        }
+    }
 }
 
 impl Player {
-    /// The next waypoint, if the run's waypoints have texts to stop for.
-    pub(super) fn narrated_target(&self) -> Option<usize> {
-        self.next_waypoint().filter(|_| self.is_narrated())
+    /// The next waypoint, if playback stops there. *Play* stops only for texts.
+    pub(super) fn target_waypoint(&self) -> Option<usize> {
+        self.next_waypoint().filter(|_| self.is_narrated() || self.stops_at_next())
+    }
+
+    fn stops_at_next(&self) -> bool {
+        self.playing.is_some_and(|playing| playing.stops_at_next)
+    }
+
+    /// Whether the player is playing from one waypoint to the next.
+    pub(super) fn is_in_transition(&self) -> bool {
+        self.playing.is_some() && self.cursor.is_some_and(|cursor| !cursor.has_arrived)
     }
 
     fn is_narrated(&self) -> bool {
@@ -43,7 +65,7 @@ impl Player {
 
     /// The speed in thousandths of real time, at a frame with `pace`.
     pub(super) fn permille(&self, pace: &Pace) -> u32 {
-        let Some(target) = self.narrated_target().filter(|_| self.speed == Speed::Auto) else {
+        let Some(target) = self.target_waypoint().filter(|_| self.speed == Speed::Auto) else {
             return self.speed.permille(pace);
         };
         let waypoints = self.waypoints();
@@ -85,21 +107,29 @@ impl Session {
         let Some(player) = self.player_mut() else {
             return;
         };
-        let mut playing =
-            Playing { last_ms: real_ms, reading_until_ms: real_ms, is_scheduled: false };
+        let mut playing = Playing::new(real_ms);
         let starts_over = player.is_narrated() && player.next_waypoint().is_none();
         if starts_over {
             playing.reading_until_ms += player.waypoints()[0].reading_ms();
         }
         player.playing = Some(playing);
         if starts_over {
-            self.arrive_at_waypoint(0);
+            self.arrive_at_waypoint(0, Transition::Jump);
         } else if !player.is_narrated() && end.is_some_and(|end| player.frame.now >= end) {
             let begin = player.begin();
             self.seek(Goal::Time(begin), None);
         } else {
             self.schedule_playback();
         }
+    }
+
+    /// Plays to the waypoint `index`, which is the next one, and stops there.
+    pub(super) fn play_to_waypoint(&mut self, index: usize, real_ms: f64) {
+        if let Some(player) = self.player_mut() {
+            player.cursor = Some(Cursor { index, has_arrived: false });
+            player.playing = Some(Playing { stops_at_next: true, ..Playing::new(real_ms) });
+        }
+        self.schedule_playback();
     }
 
     pub(super) fn schedule_playback(&mut self) {
@@ -132,7 +162,7 @@ impl Session {
         let permille = player.permille(pace);
         let elapsed_us = elapsed_ms.clamp(MIN_STEP_MS, MAX_STEP_MS) * f64::from(permille);
         let mut next = player.frame.now.plus(elapsed_us as u64);
-        if let Some(index) = player.narrated_target() {
+        if let Some(index) = player.target_waypoint() {
             return self.advance_toward_waypoint(index, next, real_ms);
         }
         if player.is_narrated() {
@@ -144,7 +174,8 @@ impl Session {
         for limit in [end, next_event].into_iter().flatten() {
             next = next.min(limit);
         }
-        self.seek(Goal::Time(next), None);
+        player.cursor = None;
+        self.queue_seek(Goal::Time(next), None, Transition::Play);
     }
 
     fn advance_toward_waypoint(&mut self, index: usize, next: VirtualTime, real_ms: f64) {
@@ -154,14 +185,14 @@ impl Session {
         let waypoint = &player.waypoints()[index];
         if next < waypoint.at {
             player.cursor = Some(Cursor { index, has_arrived: false });
-            return self.queue_seek(Goal::Time(next), None);
+            return self.queue_seek(Goal::Time(next), None, Transition::Play);
         }
         let reading_until_ms = real_ms + waypoint.reading_ms();
-        if index + 1 == player.waypoints().len() {
+        if player.stops_at_next() || index + 1 == player.waypoints().len() {
             player.playing = None;
         } else if let Some(playing) = &mut player.playing {
             playing.reading_until_ms = reading_until_ms;
         }
-        self.arrive_at_waypoint(index);
+        self.arrive_at_waypoint(index, Transition::Play);
     }
 }

@@ -10,7 +10,9 @@ use types::{
     time::{US_PER_MS, VirtualTime},
 };
 
-use crate::run::{Recording, Session, Waypoint, playback::Playing, speed::Speed};
+use crate::run::{
+    Recording, Session, Waypoint, backlog::Transition, playback::Playing, speed::Speed,
+};
 
 /// Election timeouts above this limit are assumed to be set by a script to suppress elections.
 const MAX_NORMAL_ELECTION_TIMEOUT_MS: u64 = 10_000;
@@ -29,6 +31,8 @@ pub struct Player {
     pub(crate) speed: Speed,
     /// Whether the cluster continues when the player closes.
     pub(crate) resumes: bool,
+    /// How the picture gets to the result of the latest seek.
+    pub(super) transition: Transition,
     pub(super) pending_seek: Option<RequestId>,
     /// The seek that follows the pending one. Only the latest is kept.
     pub(super) next_seek: Option<Seek>,
@@ -58,6 +62,7 @@ impl Player {
             playing: None,
             speed: Speed::Auto,
             resumes,
+            transition: Transition::Jump,
             pending_seek: None,
             next_seek: None,
         }

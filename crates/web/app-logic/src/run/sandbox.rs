@@ -114,6 +114,7 @@ impl Session {
         // The user may have changed these since the other session was created.
         other.address.lang = self.address.lang;
         other.address.theme = self.address.theme;
+        other.has_motion = self.has_motion;
         other.download_problem = self.download_problem.take();
         other.changes = std::mem::take(&mut self.changes);
         other.changes.extend([SessionChange::Cluster, SessionChange::Run]);

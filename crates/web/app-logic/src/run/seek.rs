@@ -12,6 +12,7 @@ use types::{
 
 use crate::run::{
     Player, Session, SessionChange,
+    backlog::Transition,
     notices::PageNotice,
     player::{Cursor, Seek},
     queries::Purpose,
@@ -37,9 +38,10 @@ impl Session {
         if was_present && !is_absolute {
             // A step or a search is relative to the present, so the replay must go there first.
             let present = Goal::Event(player.frame.event);
-            self.queue_seek(present, region);
+            self.queue_seek(present, region, Transition::Jump);
         }
-        self.queue_seek(goal, region);
+        let transition = if goal == Goal::Forward { Transition::Play } else { Transition::Jump };
+        self.queue_seek(goal, region, transition);
     }
 
     /// Seeks to a time on the scrubber. The end of a live run is the present.
@@ -67,10 +69,16 @@ impl Session {
     }
 
     /// Asks the replay worker for a position, as soon as it has answered the pending seek.
-    pub(super) fn queue_seek(&mut self, goal: Goal, region: Option<RegionId>) {
+    pub(super) fn queue_seek(
+        &mut self,
+        goal: Goal,
+        region: Option<RegionId>,
+        transition: Transition,
+    ) {
         let Some(player) = self.player_mut() else {
             return;
         };
+        player.transition = transition;
         if player.pending_seek.is_some() {
             let region = region.or(player.next_seek.and_then(|seek| seek.region));
             player.next_seek = Some(Seek { goal, region });
@@ -88,6 +96,7 @@ impl Session {
         &mut self,
         id: RequestId,
         result: Result<Box<Frame>, ReplayError>,
+        real_ms: f64,
     ) {
         let Some(player) = self.player_mut().filter(|player| player.pending_seek == Some(id))
         else {
@@ -95,13 +104,17 @@ impl Session {
         };
         player.pending_seek = None;
         let next = player.next_seek.take();
+        let transition = player.transition;
         match result {
-            Ok(frame) => self.show_frame(*frame),
+            Ok(frame) => {
+                self.approach(&frame, transition, real_ms);
+                self.set_player_frame(*frame);
+            }
             Err(ReplayError::NotFound { .. }) if next.is_some() => {}
             Err(error) => return self.on_seek_failed(error),
         }
         match next {
-            Some(seek) => self.queue_seek(seek.goal, seek.region),
+            Some(seek) => self.queue_seek(seek.goal, seek.region, transition),
             None => self.schedule_playback(),
         }
     }
@@ -123,8 +136,8 @@ impl Session {
         if keeps_view { self.schedule_playback() } else { self.go_live() }
     }
 
-    /// Displays a frame of the replay worker, which knows neither the speed nor the checks.
-    pub(crate) fn show_frame(&mut self, mut frame: Frame) {
+    /// Completes a frame of the replay worker, which knows neither the speed nor the checks.
+    pub(super) fn set_player_frame(&mut self, mut frame: Frame) {
         let Some(newest) = self.newest_frame().cloned() else {
             return;
         };
@@ -134,7 +147,7 @@ impl Session {
         let Some(player) = self.player_mut() else {
             return;
         };
-        if frame.now >= newest.now && player.narrated_target().is_none() {
+        if frame.now >= newest.now && player.target_waypoint().is_none() {
             player.playing = None;
         }
         frame.pace = Pace {
@@ -142,11 +155,11 @@ impl Session {
             is_auto: player.speed == Speed::Auto,
             requested_permille: player.permille(&frame.pace),
             auto_permille: frame.pace.auto_permille,
+            last_change: frame.pace.last_change,
             next_event: frame.pace.next_event,
             ..newest.pace
         };
         player.frame = Rc::new(frame);
-        self.changes.push(SessionChange::Position);
     }
 
     /// Shows `region`, at the same position.
@@ -159,7 +172,7 @@ impl Session {
             self.send(ToConductor::Show(region));
         }
         if let Some(goal) = self.displayed_position() {
-            self.queue_seek(goal, Some(region));
+            self.queue_seek(goal, Some(region), Transition::Jump);
         }
     }
 

@@ -76,7 +76,10 @@ impl Session {
 
     /// Whether the displayed cluster has paused by itself.
     pub(crate) fn is_paused_automatically(&self) -> bool {
-        self.time.is_automatic_pause && self.is_present() && !self.is_running()
+        self.time.is_automatic_pause
+            && self.is_present()
+            && !self.is_running()
+            && !self.has_backlog()
     }
 
     /// The speed that the user has chosen.

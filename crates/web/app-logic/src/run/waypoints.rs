@@ -14,7 +14,10 @@ use types::{
 };
 
 use crate::{
-    run::{Player, Session, SessionChange, Source, history::History, player::Cursor},
+    run::{
+        Player, Session, SessionChange, Source, backlog::Transition, history::History,
+        player::Cursor,
+    },
     text::Message,
 };
 
@@ -167,6 +170,25 @@ impl Session {
         player.waypoints()[player.current_waypoint()?].text.clone()
     }
 
+    /// The caption for the way to a waypoint, whose own text would claim too much. Returns `None`
+    /// once the picture has reached the waypoint.
+    pub(crate) fn transition_caption(&self) -> Option<Message> {
+        let player = self.player().filter(|_| !self.shows_steps())?;
+        let index = player.current_waypoint()?;
+        let waypoint = &player.waypoints()[index];
+        let is_jumping_there = player.transition == Transition::Jump
+            && player.cursor.is_some_and(|cursor| cursor.has_arrived);
+        let is_leaving = player.cursor.is_some_and(|cursor| !cursor.has_arrived);
+        if is_jumping_there || !is_leaving && self.frame()?.now >= waypoint.at {
+            return None;
+        }
+        let stage = match waypoint.text.as_ref()? {
+            WaypointText::Authored { label: Some(label), .. } => format!("({label})"),
+            _ => (index + 1).to_string(),
+        };
+        Some(message!("caption-transition", stage))
+    }
+
     /// Whether an author has written captions for the displayed run.
     pub fn has_authored_waypoints(&self) -> bool {
         let is_authored =
@@ -196,25 +218,42 @@ impl Session {
         }
     }
 
-    pub(crate) fn show_next_waypoint(&mut self) {
-        if let Some(index) = self.player().and_then(Player::next_waypoint) {
+    /// Plays to the next waypoint. If the player is already on its way there, it jumps.
+    pub(crate) fn show_next_waypoint(&mut self, real_ms: f64) {
+        let Some(player) = self.player() else {
+            return;
+        };
+        let Some(index) = player.next_waypoint() else {
+            return;
+        };
+        if self.has_motion && !self.shows_steps() && !player.is_in_transition() {
+            self.play_to_waypoint(index, real_ms);
+        } else {
             self.show_waypoint(index);
         }
+    }
+
+    /// Whether the waypoints are the steps of an operation, with or without a crash.
+    fn shows_steps(&self) -> bool {
+        self.player().is_some_and(Player::has_steps)
+            || matches!(self.source(), Some(Source::Crash(_)))
     }
 
     /// Stops playing, and jumps to a waypoint. Does nothing if there is no such waypoint.
     pub(crate) fn show_waypoint(&mut self, index: usize) {
         self.stop_playing();
-        self.arrive_at_waypoint(index);
+        // Steps are close together, so the eye can follow a message from one to the next.
+        let transition = if self.shows_steps() { Transition::Play } else { Transition::Jump };
+        self.arrive_at_waypoint(index, transition);
     }
 
-    pub(super) fn arrive_at_waypoint(&mut self, index: usize) {
+    pub(super) fn arrive_at_waypoint(&mut self, index: usize, transition: Transition) {
         let Some(waypoint) =
             self.player().and_then(|player| player.waypoints().get(index)).cloned()
         else {
             return;
         };
-        self.queue_seek(waypoint.goal, waypoint.region);
+        self.queue_seek(waypoint.goal, waypoint.region, transition);
         self.point_out_waypoint(index, &waypoint);
     }
 

@@ -5,7 +5,7 @@ use app_logic::{
     features::embed::host,
     run::{NamedRun, opens_sandbox, setup::Setup},
 };
-use gloo_timers::future::TimeoutFuture;
+use gloo_timers::{callback::Timeout, future::TimeoutFuture};
 use protocol::FetchError;
 use ui::{browser, files::download_bytes};
 use yew::platform::spawn_local;
@@ -50,6 +50,11 @@ impl Runtime {
                 TimeoutFuture::new(PLAYBACK_STEP_MS).await;
                 Input::Event(Event::AdvancePlayback)
             }),
+            Effect::AwaitPlayhead { ms } => {
+                let inputs = self.inputs.clone();
+                let emit = move || inputs.emit(Input::Event(Event::Playhead));
+                self.playhead_timer = Some(Timeout::new(ms, emit));
+            }
             Effect::Finder(question) => self.finder.request(question),
 
             Effect::Lesson(message) => self.send_to_lesson(&message),

@@ -21,13 +21,14 @@ use app_logic::{
 use futures_channel::mpsc;
 use futures_util::StreamExt;
 use gloo_events::{EventListener, EventListenerOptions};
+use gloo_timers::callback::Timeout;
 use protocol::{
     ClusterName, FromConductor, ToConductor,
     lesson::{FromLesson, ToLesson},
 };
-use ui::browser;
+use ui::{browser, hooks::REDUCED_MOTION_QUERY};
 use wasm_bindgen::JsCast;
-use web_sys::PageTransitionEvent;
+use web_sys::{MediaQueryList, PageTransitionEvent};
 use yew::{Callback, platform::spawn_local};
 
 use self::{
@@ -69,6 +70,7 @@ pub struct Runtime {
     /// The conductor of the user's cluster, while a sandbox has its own.
     parked: Option<Parked>,
     frames: FrameClock,
+    playhead_timer: Option<Timeout>,
     finder: LazyWorker<symptoms::Question, symptoms::Answer>,
     lesson: LazyWorker<ToLesson, FromLesson>,
     /// The host page, if this page is an embed.
@@ -76,6 +78,7 @@ pub struct Runtime {
     _listeners: [EventListener; 4],
     _download_listener: EventListener,
     _unload_guard: EventListener,
+    _motion_listener: Option<EventListener>,
 }
 
 impl Runtime {
@@ -87,6 +90,7 @@ impl Runtime {
         let mut runtime = Self::new(shared, inputs.clone());
         spawn_local(async move {
             runtime.on_event(Event::Loaded);
+            runtime.on_event(motion_event());
             while let Some(input) = receiver.next().await {
                 runtime.handle(input);
             }
@@ -103,10 +107,12 @@ impl Runtime {
             conductor: Conductor::new(events.clone(), hooks),
             parked: None,
             frames: FrameClock::new(inputs.clone()),
+            playhead_timer: None,
             finder: LazyWorker::new("finder", events.reform(Event::Finder)),
             lesson: LazyWorker::new("lesson", inputs.reform(lessons::to_input)),
             _download_listener: downloads::subscribe(events.reform(Event::Download)),
             _unload_guard: guard_unsaved_data(shared.clone()),
+            _motion_listener: listen_to_motion_preference(events.clone()),
             host: is_embed.then(|| HostWindow::listen(events)),
             _listeners: listen_to_page_lifecycle(&inputs),
             shared,
@@ -188,6 +194,7 @@ impl Runtime {
         self.shared.read(view_state::save);
         self.request_frame();
         self.conductor.send(&ToConductor::Visible(!browser::document().hidden()));
+        self.on_event(motion_event());
         self.shared.notify();
     }
 
@@ -207,6 +214,20 @@ fn guard_unsaved_data(shared: SharedModel) -> EventListener {
             event.prevent_default();
         }
     })
+}
+
+fn reduced_motion_query() -> Option<MediaQueryList> {
+    browser::window().match_media(REDUCED_MOTION_QUERY).ok()?
+}
+
+fn motion_event() -> Event {
+    let is_reduced = reduced_motion_query().is_some_and(|query| query.matches());
+    Event::Motion(!is_reduced && !browser::document().hidden())
+}
+
+fn listen_to_motion_preference(events: Callback<Event>) -> Option<EventListener> {
+    let query = reduced_motion_query()?;
+    Some(EventListener::new(&query, "change", move |_| events.emit(motion_event())))
 }
 
 fn listen_to_page_lifecycle(inputs: &Callback<Input>) -> [EventListener; 4] {

@@ -7,6 +7,8 @@ use crate::browser;
 
 /// The windows that get the phone layout. The stylesheets use the same query.
 const PHONE_QUERY: &str = "(max-width: 760px)";
+/// Matches if the user has asked their system for less motion.
+pub const REDUCED_MOTION_QUERY: &str = "(prefers-reduced-motion: reduce)";
 
 /// Returns whether `query` matches, and renders the component again when that changes.
 #[hook]
@@ -32,7 +34,7 @@ pub fn use_is_phone() -> bool {
 /// Returns whether the user has asked their system for less motion.
 #[hook]
 pub fn use_reduced_motion() -> bool {
-    use_media_query("(prefers-reduced-motion: reduce)")
+    use_media_query(REDUCED_MOTION_QUERY)
 }
 
 /// Returns the device pixel ratio, which changes when the window moves to another screen.

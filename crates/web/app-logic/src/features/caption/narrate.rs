@@ -40,6 +40,11 @@ impl Caption {
         }
         // A demo's captions would give away the answer to the quiz.
         let waypoint = session.waypoint_text().filter(|_| !page.bugs.is_guessing(session));
+        if waypoint.is_some()
+            && let Some(transition) = session.transition_caption()
+        {
+            return Self::new(transition);
+        }
         // Until the first move, the latest action belongs to the challenge's hidden setup.
         let is_unplayed = session.is_challenge() && session.challenge.moves == 0;
         let mut caption = if is_unplayed && !session.shows_recording() {

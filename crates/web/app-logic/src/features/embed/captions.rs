@@ -3,14 +3,17 @@
 use crate::{
     Page,
     run::{Waypoint, WaypointText},
+    text::Message,
 };
 
 /// The captions of a figure's waypoints, and the position among them.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct CaptionsView {
     pub captions: Vec<FigureCaption>,
-    /// The index of the caption that describes the displayed moment.
+    /// The index of the waypoint that the figure is at or is moving toward.
     pub current: usize,
+    /// What to say instead of the current caption, until the figure has reached that waypoint.
+    pub transition: Option<Message>,
 }
 
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
@@ -35,6 +38,7 @@ impl CaptionsView {
             _ => FigureCaption::default(),
         };
         let captions = player.waypoints().iter().map(caption).collect();
-        Some(Self { captions, current: player.current_waypoint()? })
+        let transition = page.session.transition_caption();
+        Some(Self { captions, current: player.current_waypoint()?, transition })
     }
 }

@@ -202,7 +202,8 @@ fn forward_figure(session: &Session) -> Effect {
         Some(frame) if !session.is_seeking() => Some(Box::new(Frame::clone(frame))),
         _ => None,
     };
-    let is_last = session.waypoint_position().is_some_and(|position| !position.has_next);
+    let is_last = !session.has_backlog()
+        && session.waypoint_position().is_some_and(|position| !position.has_next);
     Effect::Lesson(Box::new(ToLesson::Figure { frame, is_last }))
 }
 

@@ -24,6 +24,8 @@ use crate::{
 pub struct EventView {
     pub number: u64,
     pub at: VirtualTime,
+    /// Whether the event happens after the displayed moment.
+    pub is_later: bool,
     pub author: Author,
     pub text: Message,
     /// The name of the kind of fact.
@@ -81,6 +83,8 @@ impl EventView {
             .filter(|line| {
                 line.matches(page.events) && !page.bugs.reveals_bug(&page.session, &line.what)
             })
+            // The present has no later events, only some that the playhead is about to reach.
+            .filter(|line| line.at <= frame.now || !page.session.is_present())
             .take(limit)
             .map(|line| Self::new(page, frame, line))
             .collect()
@@ -120,6 +124,7 @@ impl EventView {
         Self {
             number: line.number,
             at: line.at,
+            is_later: line.at > frame.now,
             author,
             text,
             fact: fact.map(|fact| facts::variant_name(&fact.fact.body)),

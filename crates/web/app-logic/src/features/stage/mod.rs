@@ -16,8 +16,6 @@ pub(crate) mod network;
 mod parcel_tests;
 #[cfg(test)]
 mod partition_tests;
-mod playhead;
-
 mod scene;
 mod selection;
 mod store;

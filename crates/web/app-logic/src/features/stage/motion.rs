@@ -11,7 +11,6 @@ use super::{
     dot::{Dot, Surroundings},
     geometry::{Point, Rect, Segment},
     layout::Layout,
-    playhead::Playhead,
     traffic::{ActorMessage, Fate, Flight, Glyph, Timer, Traffic, fraction},
 };
 use crate::cluster::{
@@ -121,7 +120,6 @@ struct DisplayedTimer {
 #[derive(Debug, Default)]
 pub struct Motion {
     newest: Rc<Traffic>,
-    playhead: Playhead,
     dots: BTreeMap<MessageKey, Flight>,
     actor_messages: Vec<ActorMessage>,
     flows: BTreeMap<Way, Flow>,
@@ -140,7 +138,7 @@ impl Motion {
             *self = Self::default();
         }
         // A hidden page draws no pictures, so finished dots would otherwise pile up.
-        self.advance(self.playhead.time(real_ms), real_ms);
+        self.advance(self.time(real_ms), real_ms);
         let previous = std::mem::replace(&mut self.newest, Rc::clone(traffic));
         self.is_reduced = is_reduced;
         self.flows.retain(|_, flow| traffic.is_running && flow.until_ms > real_ms);
@@ -157,12 +155,16 @@ impl Motion {
                 self.actor_messages.push(*message);
             }
         }
+    }
 
-        if is_continuation && !is_reduced && !self.has_only_flows() {
-            self.playhead.play_to(traffic.now, real_ms);
-        } else {
-            self.playhead.jump_to(traffic.now, real_ms);
-        }
+    /// The displayed virtual time.
+    fn time(&self, real_ms: f64) -> VirtualTime {
+        let playing = self.newest.playhead.time(real_ms).filter(|_| !self.is_reduced);
+        playing.unwrap_or(self.newest.now)
+    }
+
+    fn is_playing(&self, real_ms: f64) -> bool {
+        self.newest.playhead.is_playing(real_ms) && !self.is_reduced && !self.has_only_flows()
     }
 
     /// Turns the messages of the newest frame into dots, flows and losses.
@@ -186,7 +188,7 @@ impl Motion {
                     let key = key(&flight.message);
                     // The frame in which a message has arrived may no longer list its cargo.
                     if flight.fate == Fate::Arrived
-                        && let Some(earlier) = earlier.remove(&key)
+                        && let Some(earlier) = earlier.remove(&key).or(self.dots.remove(&key))
                     {
                         dot.cargo = earlier.cargo;
                     }
@@ -247,7 +249,7 @@ impl Motion {
     #[must_use]
     pub fn is_animating(&self, real_ms: f64) -> bool {
         let is_traveling = |loss: &Loss| loss.travels && real_ms < loss.since_ms + LOSS_TRAVEL_MS;
-        self.playhead.is_playing(real_ms) || self.losses.values().any(is_traveling)
+        self.is_playing(real_ms) || self.losses.values().any(is_traveling)
     }
 
     /// Whether only timers and faint dots move, which need few frames per second. This changes
@@ -261,7 +263,7 @@ impl Motion {
     /// Advances to `real_ms`, and returns what to draw.
     pub fn picture(&mut self, real_ms: f64, around: Surroundings) -> Picture {
         let Surroundings { layout, annotations, .. } = around;
-        let time = self.playhead.time(real_ms);
+        let time = self.time(real_ms);
         self.advance(time, real_ms);
         let losses = self.losses.values().filter_map(|loss| loss.dot(real_ms, around));
         let sent = self.dots.values().filter(|flight| flight.message.sent <= time);
@@ -281,7 +283,7 @@ impl Motion {
             let is_heavy = flow.heavy_until_ms > real_ms;
             Some(FlowLine { path: layout.message_path(from, to)?, term: flow.term, is_heavy })
         });
-        let has_pulse = self.playhead.is_playing(real_ms) && self.flows.is_empty();
+        let has_pulse = self.is_playing(real_ms) && self.flows.is_empty();
         let rings = self.timers.values().filter_map(|DisplayedTimer { timer, reset_ms }| {
             let pulse = (1.0 - (real_ms - reset_ms) / PULSE_MS).clamp(0.0, 1.0);
             Some(TimerRing {
@@ -298,11 +300,12 @@ impl Motion {
 
     /// Applies the arrivals, losses and timer resets up to `time`.
     fn advance(&mut self, time: VirtualTime, real_ms: f64) {
+        let is_playing = self.is_playing(real_ms);
         for (key, flight) in std::mem::take(&mut self.dots) {
             if flight.end().is_none_or(|end| end > time) {
                 self.dots.insert(key, flight);
             } else if flight.fate != Fate::Arrived {
-                self.add_loss(flight, real_ms, self.playhead.is_playing(real_ms));
+                self.add_loss(flight, real_ms, is_playing);
             }
         }
         self.actor_messages.retain(|message| message.due > time);
@@ -317,7 +320,7 @@ impl Motion {
                 .timers
                 .entry(timer.store)
                 .or_insert(DisplayedTimer { timer, reset_ms: f64::NEG_INFINITY });
-            if displayed.timer != timer && timer.started <= time {
+            if displayed.timer != timer {
                 *displayed = DisplayedTimer { timer, reset_ms: real_ms };
             }
         }
@@ -357,7 +360,12 @@ mod tests {
     };
 
     fn push(motion: &mut Motion, frame: &Frame, speed: u32, real_ms: f64) {
-        motion.push(&Rc::new(Traffic::new(frame, frame.pace.running, speed)), real_ms, false);
+        let mut playhead = motion.newest.playhead.clone();
+        if motion.newest.now > VirtualTime::ZERO {
+            playhead.play(motion.newest.now, frame.now, real_ms);
+        }
+        let traffic = Traffic { playhead, ..Traffic::new(frame, frame.pace.running, speed) };
+        motion.push(&Rc::new(traffic), real_ms, false);
     }
 
     fn picture(motion: &mut Motion, real_ms: f64) -> Picture {
@@ -428,23 +436,6 @@ mod tests {
         let mut motion = Motion::default();
         push(&mut motion, &frame, 20, 0.0);
         assert_eq!(picture(&mut motion, 0.0).dots[1].glyph, Glyph::Snapshot);
-    }
-
-    #[test]
-    fn timer_resets_when_heartbeat_arrives() {
-        let timer = |started| Some((VirtualTime::new(started), VirtualTime::new(started + 20_000)));
-        let mut before = with_message(9_000);
-        before.stores[1].timer = timer(0);
-        let mut after = Frame { arrived: before.messages.clone(), ..frame(11_000) };
-        after.stores[1].timer = timer(10_000);
-        let mut motion = Motion::default();
-        push(&mut motion, &before, 20, 0.0);
-        picture(&mut motion, 0.0);
-        push(&mut motion, &after, 20, 100.0);
-        for ms in 100..300 {
-            let picture = picture(&mut motion, f64::from(ms));
-            assert_eq!(picture.dots.is_empty(), picture.rings[0].remaining > 0.9, "at {ms} ms");
-        }
     }
 
     #[test]

@@ -11,7 +11,7 @@ use types::{id::StoreId, joint::JointVoters, link::LinkPlan, raft::Role};
 use super::{
     actors::{ClientScene, SchedulerScene},
     store::{Note, Shape, StoreScene},
-    traffic::Traffic,
+    traffic::{Timer, Traffic},
 };
 use crate::{
     Overlay, Page,
@@ -144,7 +144,12 @@ impl Scene {
             Some(ClientScene::new(frame))
         };
         let is_pinned = page.overlay == Some(Overlay::SchedulerMenu);
-        let mut traffic = Traffic::new(frame, page.session.is_running(), speed);
+        let target = page.session.target_frame().unwrap_or(frame);
+        let mut traffic = Traffic {
+            playhead: page.session.playhead().clone(),
+            timers: Timer::all(frame),
+            ..Traffic::new(target, page.session.is_running(), speed)
+        };
         if is_text_about_heartbeats(page) {
             traffic.highlight_heartbeats();
         }

@@ -12,7 +12,7 @@ use types::{
 };
 
 use super::{actors::Actor, annotations::Annotations, cargo::Cargo, geometry::Segment};
-use crate::cluster::links::is_cut;
+use crate::{cluster::links::is_cut, run::Playhead};
 
 /// The symbol on a message.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -179,8 +179,25 @@ pub struct Timer {
     pub due: VirtualTime,
 }
 
-#[derive(Debug, Clone, PartialEq, Eq, Default)]
+impl Timer {
+    pub(super) fn all(frame: &Frame) -> Vec<Self> {
+        frame
+            .stores
+            .iter()
+            .filter(|store| matches!(store.status, ProcessStatus::Up | ProcessStatus::Late))
+            .filter(|store| store.peer.is_some() && store.role != Role::Leader)
+            .filter_map(|store| {
+                let (started, due) = store.timer?;
+                Some(Self { store: store.id, term: store.term, started, due })
+            })
+            .collect()
+    }
+}
+
+#[derive(Debug, Clone, PartialEq, Default)]
 pub struct Traffic {
+    /// How the picture gets to `now`.
+    pub playhead: Playhead,
     pub now: VirtualTime,
     pub event: EventId,
     pub region: RegionId,
@@ -206,16 +223,8 @@ impl Traffic {
             let is_blocked = is_cut(frame, message.from, message.to);
             flight(message, if is_blocked { Fate::Blocked } else { Fate::InFlight })
         });
-        let timers = frame
-            .stores
-            .iter()
-            .filter(|store| matches!(store.status, ProcessStatus::Up | ProcessStatus::Late))
-            .filter(|store| store.peer.is_some() && store.role != Role::Leader)
-            .filter_map(|store| {
-                let (started, due) = store.timer?;
-                Some(Timer { store: store.id, term: store.term, started, due })
-            });
         Self {
+            playhead: Playhead::default(),
             now: frame.now,
             event: frame.event,
             region: frame.region.id,
@@ -223,7 +232,7 @@ impl Traffic {
             speed_permille,
             flights: arrived.chain(lost).chain(in_flight).collect(),
             actor_messages: actor_messages(frame).collect(),
-            timers: timers.collect(),
+            timers: Timer::all(frame),
         }
     }
 

@@ -207,3 +207,4 @@ outage-others = { $count ->
        *[other] { $count } other regions have no quorum either.
     }
 caption-installing = { $store } is catching up from a snapshot.
+caption-transition = On the way to stage { $stage }…

@@ -200,3 +200,4 @@ outage-rewind = 回到丢失之前
 outage-temporary = { $region } 没有多数派。
 outage-others = 另有 { $count } 个 Region 也没有多数派。
 caption-installing = { $store } 正在通过快照追赶。
+caption-transition = 正在前往阶段 { $stage }…

@@ -179,3 +179,4 @@ fact-peer-removed = destroyed its peer of the region
 fact-crashed-vote = crashed as scheduled, before persisting its vote
 fact-crashed-append = crashed as scheduled, after persisting entries but before acknowledging them
 fact-crashed-snapshot = crashed as scheduled while installing a snapshot
+feed-later = later

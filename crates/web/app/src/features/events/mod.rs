@@ -63,9 +63,13 @@ fn Line(LineProps { event }: &LineProps) -> Html {
         Author::Page => (None, None),
     };
     let is_action = matches!(event.author, Author::User | Author::Client | Author::Script);
+    let class = classes!(
+        "events__line",
+        is_action.then_some("events__line--action"),
+        event.is_later.then_some("events__line--later"),
+    );
     html! {
-        <li class={classes!("events__line", is_action.then_some("events__line--action"))}
-            data-testid={test_id} data-store={store.map(|store| store.get().to_string())}
+        <li {class} data-testid={test_id} data-store={store.map(|store| store.get().to_string())}
             data-fact={event.fact} data-count={event.count.to_string()}>
             <button type="button" class="events__time mono" data-testid="feed-moment"
                 data-at={event.at.get().to_string()} title={t.t(key!("feed-show"))}
@@ -74,6 +78,10 @@ fn Line(LineProps { event }: &LineProps) -> Html {
             </button>
             <span class={classes!("events__dot", event.term.map(term_class))} />
             <span>
+                if event.is_later {
+                    <span class="badge" data-testid="feed-later">{ t.t(key!("feed-later")) }</span>
+                    { " " }
+                }
                 <b>{ t.format_arg(&event.author.name()) }</b>{ " " }
                 if let Some(region) = event.region {
                     <span class="badge">{ region.to_string() }</span>{ " " }

@@ -172,3 +172,4 @@ fact-peer-removed = 销毁了它在这个 Region 的 Peer
 fact-crashed-vote = 按计划宕机：已经投票，但选票还没有落盘
 fact-crashed-append = 按计划宕机：新条目已经落盘，但还没有确认
 fact-crashed-snapshot = 按计划宕机：快照只安装了一部分
+feed-later = 尚未发生

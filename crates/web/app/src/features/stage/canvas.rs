@@ -13,10 +13,13 @@ use app_logic::{
         Annotations, Layout, MessageMsg, Motion, Picture, Point, Surroundings, Traffic,
     },
 };
-use gloo_events::EventListener;
+use gloo_events::{EventListener, EventListenerOptions};
 use gloo_render::{AnimationFrame, request_animation_frame};
 use gloo_timers::callback::Timeout;
-use ui::{browser::now_ms, hooks::Translator};
+use ui::{
+    browser::{now_ms, window},
+    hooks::Translator,
+};
 use wasm_bindgen::JsCast;
 use web_sys::{Element, HtmlCanvasElement};
 use yew::prelude::*;
@@ -26,9 +29,13 @@ use crate::hooks::{
     use_media_query, use_pixel_ratio, use_reduced_motion, use_selector, use_translation,
 };
 
-/// The time between two pictures that have only heartbeats and timers. Without a GPU, each picture
-/// is expensive however little it shows, and an idle cluster stays open for hours.
-const ROUTINE_INTERVAL_MS: u32 = 50;
+/// How long the page must go without input before it rests, in milliseconds.
+const REST_AFTER_MS: f64 = 60_000.0;
+/// While the page rests, the time between two pictures that have only heartbeats and timers.
+/// Without a GPU, each picture is expensive however little it shows, and a tab stays open for hours.
+const RESTING_INTERVAL_MS: u32 = 50;
+/// The events that show that someone is using the page.
+const INPUT_EVENTS: [&str; 4] = ["pointermove", "pointerdown", "keydown", "wheel"];
 
 #[derive(Properties, PartialEq)]
 pub(super) struct MotionCanvasProps {
@@ -68,6 +75,18 @@ pub(super) fn MotionCanvas(props: &MotionCanvasProps) -> Html {
             if animation.borrow().next_draw.is_none() {
                 draw(&animation);
             }
+        });
+    }
+    {
+        let animation = animation.clone();
+        use_effect_with((), move |()| {
+            let listeners = INPUT_EVENTS.map(|name| {
+                let animation = animation.clone();
+                let on_input = move |_: &Event| animation.borrow_mut().last_input_ms = now_ms();
+                let options = EventListenerOptions::run_in_capture_phase();
+                EventListener::new_with_options(&window(), name, options, on_input)
+            });
+            move || drop(listeners)
         });
     }
     {
@@ -113,6 +132,7 @@ struct Animation {
     painter: Option<Painter>,
     picture: Picture,
     is_running: bool,
+    last_input_ms: f64,
     next_draw: Option<ScheduledDraw>,
 }
 
@@ -131,6 +151,7 @@ impl Animation {
             painter: None,
             picture: Picture::default(),
             is_running: false,
+            last_input_ms: now_ms(),
             next_draw: None,
         }
     }
@@ -173,8 +194,8 @@ fn draw(shared: &Rc<RefCell<Animation>>) {
     };
     animation.next_draw = if !animation.motion.is_animating(real_ms) {
         None
-    } else if animation.motion.is_routine() {
-        Some(ScheduledDraw::Later { _handle: Timeout::new(ROUTINE_INTERVAL_MS, draw_again) })
+    } else if animation.motion.is_routine() && real_ms - animation.last_input_ms >= REST_AFTER_MS {
+        Some(ScheduledDraw::Later { _handle: Timeout::new(RESTING_INTERVAL_MS, draw_again) })
     } else {
         Some(ScheduledDraw::NextRefresh { _handle: request_animation_frame(move |_| draw_again()) })
     };
