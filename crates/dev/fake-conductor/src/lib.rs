@@ -44,6 +44,7 @@ pub struct FakeConductor {
     /// The task of a lesson that is running.
     task: Option<Script>,
     has_reported_violation: bool,
+    shows_map: bool,
 }
 
 impl Default for FakeConductor {
@@ -70,6 +71,7 @@ impl FakeConductor {
             replay: Replay::default(),
             task: None,
             has_reported_violation: false,
+            shows_map: false,
         }
     }
 
@@ -113,6 +115,7 @@ impl FakeConductor {
             }
             ToConductor::Run(run) => self.apply_run_command(run),
             ToConductor::Show(region) => self.sim.conductor_mut().select_region(region),
+            ToConductor::ShowMap(shows_map) => self.shows_map = shows_map,
             ToConductor::Script { lines, .. } => self.run_script(lines),
             ToConductor::PlayScript(lines) => self.start_task(lines),
             other => return self.answer(other),
@@ -184,11 +187,15 @@ impl FakeConductor {
         frame.checks.history = history;
         let Pace { running, is_auto, mut requested_permille, .. } = self.pace;
         if is_auto {
-            requested_permille = frame.pace.auto_permille;
+            requested_permille = self.auto_permille(&frame.pace);
         }
         let actual_permille = if running { requested_permille.min(self.max_permille) } else { 0 };
         frame.pace = Pace { running, is_auto, requested_permille, actual_permille, ..frame.pace };
         self.outbox.push_back(FromConductor::Frame(Box::new(frame)));
+    }
+
+    const fn auto_permille(&self, pace: &Pace) -> u32 {
+        if self.shows_map { pace.map_permille } else { pace.auto_permille }
     }
 
     fn create_cluster(&mut self, settings: Settings, is_paused: bool) {

@@ -57,7 +57,7 @@ impl FakeConductor {
                 ScriptStep::Advance(_) if left_ms == 0 => return Ok(false),
                 ScriptStep::Advance(until) => {
                     let permille = u64::from(if self.pace.is_auto {
-                        frame.pace.auto_permille
+                        self.auto_permille(&frame.pace)
                     } else {
                         self.pace.requested_permille
                     });

@@ -136,6 +136,9 @@ pub enum ToConductor {
     },
     /// Selects the region shown in frames. Falls back to the first region if it does not exist.
     Show(RegionId),
+    /// Whether the page shows the region map, which affects the automatic speed. A newly opened
+    /// cluster assumes that it does not.
+    ShowMap(bool),
     /// Flow control: the page has processed a [`Frame`], so the conductor may send the next one.
     Credit,
     /// Wipes every disk and starts a new cluster with the same name.

@@ -26,7 +26,9 @@ impl Conductor {
         let (facts, facts_skipped) = self.projection.take_facts();
         let mut regions = self.projection.region_frames();
         for entry in &mut regions {
-            entry.without_quorum = self.stores_without_quorum(entry.region.id);
+            let region = entry.region.id;
+            entry.without_quorum = self.stores_without_quorum(region);
+            entry.without_quorum.retain(|store| !self.has_quorum_under_bug(region, *store));
         }
         let region = self.projection.shown_region().unwrap_or(&self.region).clone();
         let data = self.projection.data_table(&region, &regions);
@@ -34,12 +36,14 @@ impl Conductor {
         let reaches =
             |from, to| self.is_up(from) && self.is_up(to) && !self.network.is_cut(from, to);
         let snapshots = self.projection.snapshot_frames(&messages, &reaches);
+        let auto_permille = self.auto_speed_permille();
         Frame {
             event: self.event,
             now: self.now,
             run_hash: self.run_hash,
             pace: Pace {
-                auto_permille: self.auto_speed_permille(),
+                auto_permille,
+                map_permille: self.map_speed_permille(auto_permille),
                 last_change: self.last_change,
                 next_event: self.next_event_time(),
                 ..Pace::default()

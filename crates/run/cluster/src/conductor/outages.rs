@@ -1,6 +1,6 @@
 //! Finds the regions that have no quorum, and whether restarting stores can restore it.
 
-use frames::Outage;
+use frames::{Outage, StoreFrame};
 use types::{
     id::{RegionId, StoreId},
     io::Stop,
@@ -24,17 +24,29 @@ impl Conductor {
 
     /// The one definition of a quorum, for [`frames::RegionFrame::without_quorum`] and requests.
     pub(super) fn stores_without_quorum(&self, region: RegionId) -> Vec<StoreId> {
-        let is_working = |store| self.is_alive(store) && self.slots[&store].pause.is_none();
         let mut stores = self.projection.stores_of_region(region);
         stores.retain(|&store| {
-            let counts = |voter| {
-                is_working(voter)
-                    && !self.is_disk_full(voter)
-                    && self.network.are_connected(store, voter)
-            };
-            !is_working(store) || self.projection.missing_voters(region, &counts).is_some()
+            let counts = |voter| self.can_vote_for(voter, store);
+            !self.is_working(store) || self.projection.missing_voters(region, &counts).is_some()
         });
         stores
+    }
+
+    /// Whether an injected bug lets `store` form a quorum of members that `region` no longer has.
+    pub(super) fn has_quorum_under_bug(&self, region: RegionId, store: StoreId) -> bool {
+        let replica = self.projection.replica_on(region, store).filter(|_| self.is_working(store));
+        let members = replica.and_then(StoreFrame::members_under_bug);
+        members.is_some_and(|members| members.is_quorum(|voter| self.can_vote_for(voter, store)))
+    }
+
+    fn is_working(&self, store: StoreId) -> bool {
+        self.is_alive(store) && self.slots[&store].pause.is_none()
+    }
+
+    fn can_vote_for(&self, voter: StoreId, candidate: StoreId) -> bool {
+        self.is_working(voter)
+            && !self.is_disk_full(voter)
+            && self.network.are_connected(candidate, voter)
     }
 
     /// Partitioned and paused stores count as running.

@@ -108,6 +108,17 @@ impl Conductor {
         u32::try_from(speed.clamp(1, MAX_PERMILLE)).unwrap_or(u32::MAX)
     }
 
+    /// Adapts the automatic speed to the region map, which draws no message but a snapshot. The
+    /// others go by at the speed of an idle cluster, which still shows one change after the other.
+    #[must_use]
+    pub fn map_speed_permille(&self, auto_permille: u32) -> u32 {
+        if self.snapshots_in_flight().next().is_some() {
+            return auto_permille;
+        }
+        let idle = Activity::BetweenHeartbeats.speed_permille(&self.settings);
+        auto_permille.max(u32::try_from(idle).unwrap_or(u32::MAX))
+    }
+
     /// The region of the user's latest action, while its effects are unfolding.
     fn acted_on_region(&self) -> Option<RegionId> {
         let (action, at) = self.projection.latest_action()?;
@@ -120,14 +131,20 @@ impl Conductor {
         action.region().or(self.projection.shown_region().map(|region| region.id))
     }
 
+    /// The region of each snapshot that is on its way to a running store.
+    fn snapshots_in_flight(&self) -> impl Iterator<Item = RegionId> {
+        let messages = self.queue.events().filter_map(|event| match event {
+            Event::Message(flight) => Some(&flight.frame),
+            _ => None,
+        });
+        messages
+            .filter(|message| message.kind == MessageKind::Snapshot && !self.is_routine(message))
+            .map(|message| message.region)
+    }
+
     /// Whether a snapshot of `region` is in flight, or a running store is installing one.
     fn is_delivering_snapshot(&self, region: RegionId) -> bool {
-        let is_in_flight = self.queue.events().any(|event| {
-            matches!(event, Event::Message(flight) if flight.frame.region == region
-                && flight.frame.kind == MessageKind::Snapshot
-                && !self.is_routine(&flight.frame))
-        });
-        is_in_flight
+        self.snapshots_in_flight().any(|sent| sent == region)
             || self.stores().filter(|store| self.is_responsive(*store)).any(|store| {
                 let replica = self.projection.replica_on(region, store);
                 replica.is_some_and(|replica| replica.applied < replica.truncated.index)

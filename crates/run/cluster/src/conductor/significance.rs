@@ -42,12 +42,13 @@ impl Conductor {
         if is_routine { Significance::Routine } else { Significance::Notable }
     }
 
-    /// Whether a heartbeat will reach a peer that does not follow its sender in its term.
+    /// Whether a heartbeat will reach a store that does not follow its sender in its term. A new
+    /// member creates its peer for such a message.
     fn announces_leader(&self, heartbeat: &StoreMessage) -> bool {
         let (from, to) = (heartbeat.from.store, heartbeat.to.store);
         let follows =
             |peer: &StoreFrame| peer.leader == Some(from) && peer.term == heartbeat.body.term();
         let receiver = self.projection.replica_on(heartbeat.region, to);
-        receiver.is_some_and(|peer| !follows(peer)) && self.reaches(from, to)
+        !receiver.is_some_and(follows) && self.reaches(from, to)
     }
 }

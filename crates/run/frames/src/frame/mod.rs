@@ -134,7 +134,7 @@ pub const MAX_FRAME_FACTS: usize = 256;
 pub const MAX_FRAME_ENTRIES: usize = 32;
 
 /// How fast virtual time advances relative to real time. The conductor has no wall clock, so its
-/// caller sets these values, except for `auto_permille`, `last_change` and `next_event`.
+/// caller sets these values, except for the automatic speeds, `last_change` and `next_event`.
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct Pace {
     /// Whether the cluster is running, as opposed to paused.
@@ -146,6 +146,8 @@ pub struct Pace {
     /// The speed at which a viewer can follow what the cluster is doing now, in thousandths of real
     /// time. It holds until `next_event`.
     pub auto_permille: u32,
+    /// Like `auto_permille`, for a viewer of the region map.
+    pub map_permille: u32,
     /// When the latest event or action happened. Since then, only time has passed.
     pub last_change: VirtualTime,
     /// When the next event is due.

@@ -109,7 +109,9 @@ impl Frame {
         let mut candidates = side.to_vec();
         candidates.retain(|store| self.region.peer_on(*store).is_some());
         let count_for = |candidate| {
-            members.count(|voter| side.contains(&voter) && self.can_vote_for(voter, candidate))
+            let own = self.working_store(candidate).and_then(StoreFrame::members_under_bug);
+            let counts = |voter| side.contains(&voter) && self.can_vote_for(voter, candidate);
+            own.unwrap_or(&members).count(counts)
         };
         let best = candidates
             .iter()
@@ -153,6 +155,13 @@ impl Frame {
 }
 
 impl StoreFrame {
+    /// The members that a store with an injected bug counts. The bug can leave it with members that
+    /// the region no longer has, and it then elects and commits with those.
+    #[must_use]
+    pub fn members_under_bug(&self) -> Option<&Members> {
+        self.rules_in_force.as_ref().and(self.members.as_ref())
+    }
+
     /// Whether this store's disk has the entry at `index` of the log of `other`. The entry need not
     /// be one of [`StoreFrame::entries`].
     #[must_use]

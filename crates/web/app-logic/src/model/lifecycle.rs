@@ -145,6 +145,7 @@ impl Model {
             session.report_deleted_storage();
         }
         session.storage = Storage { disks: Some(disks), resumed, ..Storage::default() };
+        session.time.shows_map = false;
         session.on_script_progress(None);
         session.clear_live_run();
         self.request(ChallengeMsg::Restarted);

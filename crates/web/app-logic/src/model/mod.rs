@@ -24,7 +24,7 @@ use crate::{
     Effect, Event, Page,
     features::{
         challenges::ChallengeMsg, embed::HostMsg, finder::FinderMsg, inspector::InspectorMsg,
-        request::Request, settings::appearance::Appearance,
+        map::StageMode, request::Request, settings::appearance::Appearance,
     },
     model::reload::Reload,
     run::{Phase, Session, notices::PageNotice, opening, setup::Setup},
@@ -73,6 +73,8 @@ impl Model {
         self.request(ChallengeMsg::Sync);
         self.request(HostMsg::Sync);
         self.drain_requests();
+        let shows_map = StageMode::shown(self) == StageMode::Map;
+        self.page.session.set_shows_map(shows_map);
         std::mem::take(&mut self.page.session.effects)
     }
 

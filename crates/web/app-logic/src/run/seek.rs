@@ -144,6 +144,9 @@ impl Session {
         let violation = self.violation().filter(|violation| violation.moment.event <= frame.event);
         frame.checks =
             Checks { broken: violation.map(Violation::summary), ..newest.checks.clone() };
+        if self.time.shows_map {
+            frame.pace.auto_permille = frame.pace.map_permille;
+        }
         let Some(player) = self.player_mut() else {
             return;
         };

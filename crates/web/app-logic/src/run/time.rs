@@ -22,6 +22,8 @@ pub(crate) struct TimeControl {
     pub(crate) deferred: Option<Run>,
     /// The speed that was last sent to the conductor.
     requested_speed: Option<Speed>,
+    /// Whether the automatic speed is that of the region map.
+    pub(crate) shows_map: bool,
     /// Measures whether virtual time reaches the requested speed.
     pub(super) monitor: SpeedMonitor,
 }
@@ -145,6 +147,14 @@ impl Session {
         }
         time.pending.is_next_frame_late |= run != Run::Step;
         self.send(ToConductor::Run(run));
+    }
+
+    /// Lets the automatic speed slow down only for what the stage draws.
+    pub(crate) fn set_shows_map(&mut self, shows_map: bool) {
+        if self.is_open() && self.time.shows_map != shows_map {
+            self.time.shows_map = shows_map;
+            self.send(ToConductor::ShowMap(shows_map));
+        }
     }
 
     /// Gives a lesson's new cluster the speed of the previous one, or else that of the URL.

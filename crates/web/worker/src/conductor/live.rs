@@ -128,6 +128,8 @@ struct WakeupTimer {
 struct Frames {
     /// Whether the page is visible.
     visible: bool,
+    /// Whether the page shows the region map instead of the ring.
+    shows_map: bool,
     /// Whether the page has processed the last frame.
     credit: bool,
     /// Whether anything has changed since the last frame.
@@ -162,7 +164,13 @@ impl Live {
             meter: Meter::default(),
             steps: 0,
             waits: BTreeMap::new(),
-            frames: Frames { visible: true, credit: true, stale: true, sent_us: None },
+            frames: Frames {
+                visible: true,
+                shows_map: false,
+                credit: true,
+                stale: true,
+                sent_us: None,
+            },
             last_activity_at: VirtualTime::ZERO,
             next_at: None,
             next_batch_us: 0,
@@ -210,6 +218,7 @@ impl Live {
                 self.conductor.select_region(region);
                 self.frames.stale = true;
             }
+            ToConductor::ShowMap(shows_map) => self.frames.shows_map = shows_map,
             ToConductor::Hook(Hook::BusyLoop { store, ms }) => {
                 self.send_to_store(store, &ToStore::BusyLoop { ms });
             }
@@ -505,9 +514,14 @@ impl Live {
     /// Updates the automatic speed. This must happen before every round.
     fn follow_auto_speed(&mut self) {
         if self.clock.is_auto() {
-            // A hidden page has no viewer to slow down for.
-            let permille =
-                if self.frames.visible { self.conductor.auto_speed_permille() } else { 1_000 };
+            let permille = if !self.frames.visible {
+                // A hidden page has no viewer to slow down for.
+                1_000
+            } else if self.frames.shows_map {
+                self.conductor.map_speed_permille(self.conductor.auto_speed_permille())
+            } else {
+                self.conductor.auto_speed_permille()
+            };
             self.clock.follow(permille, self.conductor.now());
         }
     }

@@ -8,7 +8,7 @@ use types::{id::OperationId, store::CommandResult};
 use super::command_name;
 use crate::{
     Page,
-    features::client::situations::{operation_cost, operation_detail},
+    features::client::situations::{operation_cost, operation_detail, waits_for_play},
     text::{
         Arg, Message,
         format::{display_bytes, format_seconds, truncate},
@@ -91,7 +91,7 @@ fn describe_wait(page: &Page, frame: &Frame, operation: &OperationFrame) -> Mess
         (Some(entry), _) if operation.sendings > 1 => {
             message!("result-merging", region = entry.region.id.to_string())
         }
-        (_, Some(store)) if operation.sendings <= 1 && page.session.is_running() => {
+        (_, Some(store)) if operation.sendings <= 1 && !waits_for_play(&page.session) => {
             message!("result-waiting", store = store.to_string())
         }
         _ => {

@@ -10,12 +10,18 @@ use crate::{
     text::{Arg, Message},
 };
 
+/// Whether a request could make progress if the user let time run. In a recording, what becomes of
+/// it does not depend on the user.
+pub(super) fn waits_for_play(session: &Session) -> bool {
+    session.is_present() && !session.is_running()
+}
+
 /// Describes where an operation was sent or what it is waiting for. Returns `None` if neither
 /// is known.
 #[must_use]
 pub fn operation_detail(session: &Session, operation: &OperationFrame) -> Option<Message> {
     let is_open = |other: &OperationFrame| other.state == OperationState::Open;
-    if is_open(operation) && !session.is_running() {
+    if is_open(operation) && waits_for_play(session) {
         return Some(message!("operation-paused"));
     }
     if let Some(store) = operation.asked {

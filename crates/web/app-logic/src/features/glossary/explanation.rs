@@ -74,7 +74,9 @@ pub fn describe_entry(page: &Page, locale: &Locale, entry: &EntryExplanation) ->
         term = entry.entry.term.get().to_string()
     );
     let status = describe_status(entry, page.cluster().quorum());
-    format!("{} {}", locale.translate(&holders), locale.translate(&status))
+    let no_op = entry.begins_term.then(|| message!("glossary-entry-no-op"));
+    let sentences = no_op.into_iter().chain([holders, status]);
+    sentences.map(|sentence| locale.translate(&sentence)).collect::<Vec<_>>().join(" ")
 }
 
 fn describe_status(entry: &EntryExplanation, quorum: usize) -> Message {

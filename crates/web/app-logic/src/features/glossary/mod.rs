@@ -6,7 +6,7 @@ use frames::StoreFrame;
 use types::{
     id::StoreId,
     quorum::is_majority,
-    raft::{EntryBrief, LogIndex, LogPosition, Term},
+    raft::{EntryBrief, EntryKind, LogIndex, LogPosition, Term},
 };
 
 use crate::cluster::{
@@ -52,6 +52,8 @@ pub enum CommitStatus {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct EntryExplanation {
     pub entry: EntryBrief,
+    /// Whether this is the no-op with which a leader begins its term.
+    pub begins_term: bool,
     /// The number of voters that have persisted the entry.
     pub holders: usize,
     /// During joint consensus, `(holders, voters)` for the old and the new configuration.
@@ -118,7 +120,12 @@ pub fn explain_entry(
         Some(_) if !has_quorum => CommitStatus::AwaitingDisks,
         Some(leader) => CommitStatus::AwaitingReplies(leader.id),
     };
-    Some(EntryExplanation { entry, holders, joint, status })
+    let previous_term = match slot(store, index.prev()) {
+        Slot::Entry(previous) => previous.term,
+        Slot::Compacted | Slot::Missing => store.truncated.term,
+    };
+    let begins_term = entry.kind == EntryKind::NoOp && previous_term < entry.term;
+    Some(EntryExplanation { entry, begins_term, holders, joint, status })
 }
 
 /// Whether the store's log may contain `entry`. A frame includes only the newest entries, so older

@@ -1,7 +1,7 @@
 //! Tests of choosing and applying a partition.
 
 use frames::{Frame, Members, Quorum, Tally};
-use types::{id::StoreId, raft::Role};
+use types::id::StoreId;
 
 use crate::{
     Model, Msg, Preferences,
@@ -102,13 +102,11 @@ fn label_says_what_it_counts_if_a_store_is_down() {
 
 /// The end of the challenge *Two majorities*.
 #[test]
-fn side_of_a_leader_with_a_bug_counts_its_own_members() {
+fn side_of_a_store_with_a_bug_counts_its_own_members() {
     let groups = store_groups(&[&[1, 2], &[3, 4, 5]]);
     let mut frame = frame(1_000);
     frame.region.peers.truncate(3);
-    let leader = &mut frame.stores[2];
-    leader.role = Role::Leader;
-    leader.members = Some(Members { voters: groups.concat(), ..Members::default() });
+    frame.stores[2].members = Some(Members { voters: groups.concat(), ..Members::default() });
     let label = |frame: &Frame| english().translate(&Group::all(frame, &groups)[1].label());
     assert_eq!(label(&frame), "1 of 3 usable: no quorum");
     frame.stores[2].rules_in_force = Some("conf_change_applied_only_on_leader".to_owned());

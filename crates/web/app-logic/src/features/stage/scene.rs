@@ -6,7 +6,7 @@ use std::{cmp::Reverse, rc::Rc};
 use frames::{Frame, IncidentKind, Quorum, StoreFrame, Tally};
 use i18n::{key, message};
 use protocol::lesson::Text;
-use types::{id::StoreId, joint::JointVoters, link::LinkPlan, raft::Role};
+use types::{id::StoreId, joint::JointVoters, link::LinkPlan};
 
 use super::{
     actors::{ClientScene, SchedulerScene},
@@ -17,7 +17,6 @@ use crate::{
     Overlay, Page,
     cluster::{
         count::{Count, Counted},
-        is_alive,
         log::{Slot, slot},
     },
     features::checks::violation::{is_violating, violated_index},
@@ -39,7 +38,7 @@ impl Group {
         groups
             .iter()
             .filter(|_| groups.len() > 1)
-            .map(|stores| Self { stores: stores.clone(), quorum: side_quorum(frame, stores) })
+            .map(|stores| Self { stores: stores.clone(), quorum: frame.quorum_among(stores) })
             .collect()
     }
 
@@ -75,21 +74,6 @@ impl Group {
     /// single configuration.
     pub(super) fn counts_every_store(&self) -> bool {
         self.quorum.outgoing.is_none() && self.quorum.voters.usable == self.stores.len()
-    }
-}
-
-/// An injected bug can leave a leader with members that the region no longer has. It then elects
-/// and commits with those, so its side must count them too.
-fn side_quorum(frame: &Frame, side: &[StoreId]) -> Quorum {
-    let on_side =
-        || frame.stores.iter().filter(|store| side.contains(&store.id) && is_alive(&store.status));
-    let leader =
-        on_side().find(|store| store.role == Role::Leader && store.rules_in_force.is_some());
-    match leader.and_then(|leader| leader.members.as_ref()) {
-        Some(members) if members.voters != frame.newest_members().voters => {
-            members.count(|voter| on_side().any(|store| store.id == voter))
-        }
-        _ => frame.quorum_among(side),
     }
 }
 

@@ -8,7 +8,7 @@ data-behind = { $count ->
    *[other] { $store } is { $count } entries behind.
 }
 data-several-behind = { $stores } are behind.
-data-diverged = Another entry has replaced one that { $stores } applied.
+data-diverged = { $stores } applied an entry that conflicts with a newer log.
 data-down = { $count ->
     [one] { $stores } is down, so its row shows the data on its disk.
    *[other] { $stores } are down, so their rows show the data on their disks.

@@ -49,22 +49,22 @@ pub(super) fn CountPill(CountPillProps { count }: &CountPillProps) -> Html {
         return Html::default();
     }
     let is_committed = matches!(count.of, Counted::Committed(_));
-    // A bare ratio on a leader would read as its votes.
-    let key = match count.of {
-        Counted::Votes(_) => key!("store-votes"),
-        Counted::Acks(_) => key!("store-count-acks"),
-        Counted::Committed(_) => key!("store-count"),
+    let ratio =
+        |key| message!(key, count = count.voters.count(), voters = count.voters.voters.len());
+    let text = match count.of {
+        Counted::Votes(_) => ratio(key!("store-votes")),
+        Counted::Acks(index) => {
+            message!(ratio(key!("store-count-acks")), index = index.to_string())
+        }
+        Counted::Committed(index) => message!("store-count-committed", index = index.to_string()),
     };
-    let text = message!(key, count = count.voters.count(), voters = count.voters.voters.len());
     html! {
         <span class={classes!("count", is_committed.then_some("stage__committed"))}
             data-testid="count">
             if is_committed {
                 <Icon name="check" />
             }
-            if count.explains_result() {
-                { t.t(text) }
-            }
+            { t.t(text) }
         </span>
     }
 }
