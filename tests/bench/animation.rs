@@ -1,5 +1,5 @@
-//! The frame rate and the CPU usage of the untouched first screen and of writes, compared with the
-//! floor in `animation-floor.js`.
+//! The frame rate and the CPU usage of the first screen, of a resting tab and of writes, compared
+//! with the floor in `animation-floor.js`.
 
 use std::time::Duration;
 
@@ -16,6 +16,9 @@ use crate::{
 
 /// Time for the browser to finish its startup work, and for the first election.
 const WARM_UP: Duration = Duration::from_secs(12);
+
+/// Time without input after which the page rests.
+const UNTIL_REST: Duration = Duration::from_secs(62);
 
 const WINDOW: Duration = Duration::from_secs(15);
 
@@ -44,10 +47,10 @@ struct Sample {
 }
 
 impl Sample {
-    /// Opens `page`, and measures it from the moment that `script` has run.
-    async fn take(page: &Page, script: &str) -> Result<Self> {
+    /// Opens `page`, waits for `delay`, and measures it from the moment that `script` has run.
+    async fn take(page: &Page, delay: Duration, script: &str) -> Result<Self> {
         page.session.driver.goto(page.url.as_str()).await?;
-        sleep(WARM_UP).await;
+        sleep(delay).await;
         page.eval::<Value>(&format!("{COUNT_PICTURES}{script}"), &[]).await?;
         let cpu = page.session.cpu_usage(WINDOW).await;
         let pictures: f64 = page.eval("return window.pictures", &[]).await?;
@@ -74,10 +77,11 @@ async fn measure_first_screen_and_writes() -> Result<()> {
         browser.server.reconfigure(Hosting { pages: pages.into(), ..Hosting::default() });
 
         let open = |path| Page::new(browser.session.clone(), &browser.server.url(path));
-        let floor = Sample::take(&open("/floor.html"), "").await?;
-        let idle = Sample::take(&open("/"), "").await?;
-        let writing = Sample::take(&open("/"), KEEP_WRITING).await?;
-        let figures: Vec<_> = [("first screen", idle), ("writing", writing)]
+        let floor = Sample::take(&open("/floor.html"), WARM_UP, "").await?;
+        let idle = Sample::take(&open("/"), WARM_UP, "").await?;
+        let resting = Sample::take(&open("/"), UNTIL_REST, "").await?;
+        let writing = Sample::take(&open("/"), WARM_UP, KEEP_WRITING).await?;
+        let figures: Vec<_> = [("first screen", idle), ("resting", resting), ("writing", writing)]
             .iter()
             .flat_map(|(name, sample)| sample.measurements(name, &floor))
             .collect();

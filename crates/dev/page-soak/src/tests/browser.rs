@@ -115,6 +115,7 @@ impl Browser {
             if std::mem::take(&mut self.is_playback_due) {
                 self.inputs.push_back(Input::Event(Event::AdvancePlayback));
             }
+            self.inputs.push_back(Input::Event(Event::Playhead));
             self.handle(Event::Refresh);
         }
     }

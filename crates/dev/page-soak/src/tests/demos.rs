@@ -9,13 +9,19 @@ use app_logic::{
         checks::{Report, Severity, Status, ViolationView},
         inspector::InspectorMsg,
         playback::PlayerMsg,
+        stage::Scene,
     },
     run::setup::Setup,
     text::injected_bugs::CHAPTERS,
 };
+use frames::action::Action;
 use protocol::BUG_DEMOS;
 use scenario::{Line, Scenario};
-use types::id::StoreId;
+use types::{
+    id::{PeerId, RegionId, StoreId},
+    scheduler::OperatorStep,
+    store::{AdminCommand, AdminRequest, PeerMeta},
+};
 
 use super::{
     browser::Browser,
@@ -126,4 +132,37 @@ fn demo_is_not_offered_where_it_cannot_or_should_not_open() {
         assert!(!offers_demo(&browser.page, BUG), "{msg:?}");
     }
     assert!(!offers_demo(&Browser::open(Setup::from_query("embed=1")).page, BUG));
+}
+
+#[test]
+fn two_majorities_both_have_a_quorum_and_announce_the_second_leader() {
+    let url = challenge_url(&Setup::default().address, "two-majorities");
+    let mut browser = Browser::open(Setup::from_query(&url));
+    let stores = |ids: &[u64]| ids.iter().copied().map(StoreId::new).collect();
+    let admin = |store, command| Action::Admin {
+        store: StoreId::new(store),
+        request: AdminRequest { region: RegionId::new(1), command },
+    };
+    let remove = |id| {
+        let peer = PeerMeta { id: PeerId::new(id), store: StoreId::new(id) };
+        admin(1, AdminCommand::Step(OperatorStep::RemovePeer { peer }))
+    };
+    for action in [
+        Action::Partition { groups: vec![stores(&[1, 2, 3]), stores(&[4, 5])] },
+        remove(5),
+        remove(4),
+        Action::Partition { groups: vec![stores(&[1, 2]), stores(&[3, 4, 5])] },
+    ] {
+        browser.send(Msg::Act(action));
+        browser.wait_ms(500);
+    }
+    let sides = Scene::new(&browser.page).groups;
+    let labels: Vec<_> = sides.iter().map(|side| ENGLISH.translate(&side.label())).collect();
+    assert_eq!(labels, ["2 of 3: quorum", "3 of 5: quorum"]);
+
+    browser.send(Msg::Act(admin(3, AdminCommand::Campaign)));
+    browser.wait_ms(500);
+    let Caption { title, details, .. } = Caption::narrate(&browser.page);
+    assert_eq!(ENGLISH.translate(&title), "S3 is the new leader.");
+    assert!(ENGLISH.translate(&details[0]).starts_with("S1 also still acts as a leader"));
 }

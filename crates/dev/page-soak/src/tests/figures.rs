@@ -48,7 +48,7 @@ fn caption(page: &Page) -> String {
     sentences.join(" ")
 }
 
-fn describe_stage(page: &Page) -> String {
+pub(super) fn describe_stage(page: &Page) -> String {
     let mut text = format!("{}\n{}", caption(page), describe(page));
     // The client's box on the stage, which is all that an embed shows of the requests.
     let client = Scene::new(page).client.unwrap_or_default();
@@ -109,7 +109,7 @@ fn setup_of_figure_is_not_narrated() {
     assert_eq!(caption(&browser.page), "The figure has no caption for this moment.");
 }
 
-fn open_embed(query: &str) -> Browser {
+pub(super) fn open_embed(query: &str) -> Browser {
     let mut browser = Browser::open(Setup::from_query(&format!("embed=1&{query}")));
     browser.wait_ms(100);
     browser
@@ -133,7 +133,7 @@ fn embedded_figure_uses_the_player_and_one_worker_program() {
 }
 
 /// Presses `key` until the embed leaves it to its host, and returns the stage after each press.
-fn press_until_unhandled(browser: &mut Browser, key: &str) -> Vec<usize> {
+pub(super) fn press_until_unhandled(browser: &mut Browser, key: &str) -> Vec<usize> {
     let key = key.to_owned();
     let press = KeyPress { key, modified: false, alt: false, held: false, focus: Focus::Button };
     let mut stages = Vec::new();

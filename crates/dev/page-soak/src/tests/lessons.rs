@@ -1,7 +1,7 @@
 //! Takes every lesson through the page's model, with the buttons of its panel.
 
 use app_logic::{
-    Msg, commands,
+    Event, Msg, commands,
     features::{
         lessons::{LessonMsg, TaskButton},
         playback::PlayerMsg,
@@ -21,7 +21,9 @@ use super::{
 };
 
 /// No task may keep the reader waiting for longer, in real milliseconds.
-const MAX_TASK_MS: u64 = 30_000;
+const MAX_TASK_MS: u64 = 15_000;
+/// The same on the map, where no message is there to watch.
+const MAX_MAP_TASK_MS: u64 = 9_000;
 
 struct Reader {
     browser: Browser,
@@ -60,8 +62,9 @@ impl Reader {
     /// Waits for the end of the running task.
     fn watch(&mut self) {
         let mut waited_ms = 0;
+        let limit_ms = if self.view().lesson.map { MAX_MAP_TASK_MS } else { MAX_TASK_MS };
         while self.view().state == StepState::Playing {
-            assert!(waited_ms < MAX_TASK_MS, "too slow: {}", self.view().text.en);
+            assert!(waited_ms < limit_ms, "too slow: {}", self.view().text.en);
             self.browser.wait_ms(100);
             waited_ms += 100;
         }
@@ -122,8 +125,10 @@ impl Reader {
 fn check_transcript(id: &str) {
     let fast = Reader::open(&format!("{id}&speed=10")).complete();
     assert_golden(&format!("lessons/{id}"), &fast.join("\n"));
-    let slow = Reader { delay_ms: 3_000, ..Reader::open(id) }.complete();
-    assert_eq!(slow, fast, "{id}");
+    // With motion, this also shows that a step's text never appears before its picture.
+    let mut slow = Reader { delay_ms: 3_000, ..Reader::open(id) };
+    slow.browser.handle(Event::Motion(true));
+    assert_eq!(slow.complete(), fast, "{id}");
 
     let mut skipping = Reader::open(id);
     for played in fast {

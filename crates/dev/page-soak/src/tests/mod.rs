@@ -8,6 +8,7 @@ mod demos;
 mod display;
 mod figures;
 mod lessons;
+mod motion;
 mod narration;
 mod opening;
 mod positions;

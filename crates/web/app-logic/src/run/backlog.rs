@@ -77,3 +77,63 @@ impl Session {
         self.backlog = Backlog::default();
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use frames::action::Action;
+    use protocol::FromConductor;
+    use types::{raft::LogIndex, time::VirtualTime};
+
+    use super::*;
+    use crate::{
+        Event, Model,
+        commands::tests::open_page,
+        features::{events::EventView, stage::Scene},
+        fixtures::frame,
+    };
+
+    const INDEX: LogIndex = LogIndex::new(7);
+    const REPLY_ARRIVES: VirtualTime = VirtualTime::new(2_000);
+
+    /// A page that receives, at 1,000 ms, a frame in which a reply has committed an entry.
+    fn receive_commit(has_motion: bool) -> (Model, Vec<Effect>) {
+        let mut model = open_page(frame(1_000));
+        model.update(Event::Motion(has_motion), 0.0);
+        let mut committed = frame(3_000);
+        committed.pace.last_change = REPLY_ARRIVES;
+        committed.stores[0].commit = INDEX;
+        let message = Box::new(FromConductor::Frame(committed.into()));
+        let effects = model.update(Event::Conductor(message), 1_000.0);
+        (model, effects)
+    }
+
+    fn shows_commit(model: &Model) -> bool {
+        Scene::new(model).stores[0].commit == INDEX
+    }
+
+    #[test]
+    fn label_changes_when_canvas_reaches_its_cause() {
+        let (mut model, effects) = receive_commit(true);
+        assert!(effects.contains(&Effect::AwaitPlayhead { ms: 65 }), "{effects:?}");
+        for real_ms in (1_000..1_200).map(f64::from) {
+            model.update(Event::Playhead, real_ms);
+            let traffic = Scene::new(&model).traffic;
+            let drawn = traffic.playhead.time(real_ms).unwrap_or(traffic.now);
+            assert_eq!(shows_commit(&model), drawn >= REPLY_ARRIVES, "at {real_ms} ms");
+        }
+    }
+
+    #[test]
+    fn events_wait_for_playhead_too() {
+        let (mut model, _) = receive_commit(true);
+        model.session.live.history.feed.record_action(REPLY_ARRIVES, &Action::Heal, &[]);
+        assert_eq!(EventView::list(&model, 9), []);
+        model.update(Event::Playhead, 1_100.0);
+        assert_eq!(EventView::list(&model, 9).len(), 1);
+    }
+
+    #[test]
+    fn reduced_motion_displays_frame_at_once() {
+        assert!(shows_commit(&receive_commit(false).0));
+    }
+}

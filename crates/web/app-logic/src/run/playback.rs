@@ -50,7 +50,7 @@ impl Player {
         self.next_waypoint().filter(|_| self.is_narrated() || self.stops_at_next())
     }
 
-    fn stops_at_next(&self) -> bool {
+    pub(super) fn stops_at_next(&self) -> bool {
         self.playing.is_some_and(|playing| playing.stops_at_next)
     }
 

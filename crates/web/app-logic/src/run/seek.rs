@@ -35,6 +35,9 @@ impl Session {
             return;
         };
         player.cursor = None;
+        if player.stops_at_next() {
+            player.playing = None;
+        }
         if was_present && !is_absolute {
             // A step or a search is relative to the present, so the replay must go there first.
             let present = Goal::Event(player.frame.event);

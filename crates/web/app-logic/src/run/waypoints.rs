@@ -242,9 +242,7 @@ impl Session {
     /// Stops playing, and jumps to a waypoint. Does nothing if there is no such waypoint.
     pub(crate) fn show_waypoint(&mut self, index: usize) {
         self.stop_playing();
-        // Steps are close together, so the eye can follow a message from one to the next.
-        let transition = if self.shows_steps() { Transition::Play } else { Transition::Jump };
-        self.arrive_at_waypoint(index, transition);
+        self.arrive_at_waypoint(index, Transition::Jump);
     }
 
     pub(super) fn arrive_at_waypoint(&mut self, index: usize, transition: Transition) {

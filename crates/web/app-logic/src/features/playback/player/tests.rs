@@ -16,6 +16,7 @@ use crate::{
         tests::{dispatch_actions, open_page},
     },
     features::{
+        events::EventView,
         playback::PlaybackMsg,
         presenter::PresenterMsg,
         side_panel::Tab,
@@ -233,6 +234,16 @@ fn play_gives_each_stage_time_to_be_read() {
     assert_eq!([1_000, 400_000].map(seconds_at), [3, 7], "a longer caption gets more time");
     assert!(times.is_sorted());
     assert_eq!(times.last(), Some(&901_000));
+}
+
+#[test]
+fn events_after_displayed_moment_are_marked() {
+    let mut model = page_in_the_past();
+    for at in [3_000, 4_000, 5_000].map(VirtualTime::new) {
+        model.session.live.history.feed.record_action(at, &Action::Crash { store: S2 }, &[]);
+    }
+    let marks: Vec<_> = EventView::list(&model, 9).iter().map(|event| event.is_later).collect();
+    assert_eq!(marks, [true, false, false]);
 }
 
 #[test]
