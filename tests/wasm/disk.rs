@@ -17,8 +17,8 @@ use worker::{
 };
 
 use crate::support::{
-    poll,
     storage::{load_disk, put_record},
+    wait_until,
 };
 
 fn data_key(key: &[u8]) -> RowKey {
@@ -362,7 +362,7 @@ async fn stolen_lock_notifies_holder() {
     let first = first.expect("request lock").expect("lock should be free");
     let thief = locks::acquire(name, LockMode::Steal, || {}).await;
     let thief = thief.expect("request lock").expect("steal should succeed");
-    poll("notification", async || stolen.get().then_some(()).ok_or(())).await;
+    wait_until("notification", async || stolen.get()).await;
     drop(first);
     let free = locks::acquire(name, LockMode::IfFree, || {}).await;
     assert!(

@@ -29,8 +29,9 @@ use crate::{
         poll,
         storage::{
             block_table, block_writes, database_exists, delete_database, get_record, load_disk,
-            put_record, take_lock, wait_for_lock_request,
+            put_record, take_lock, wait_for_lock_request, wait_for_release,
         },
+        wait_until,
     },
 };
 
@@ -84,8 +85,8 @@ async fn start_with_key(name: &str) -> LiveCluster {
 /// Leaves a closed cluster with `kept = 1`, and returns once S1 has exited.
 async fn leave_with_key(name: &str) {
     drop(start_with_key(name).await);
-    take_lock(&database(name)).await;
-    take_lock(&disk(name)).await;
+    wait_for_release(&database(name)).await;
+    wait_for_release(&disk(name)).await;
 }
 
 /// Whether the disk of a cluster's first store has any user data.
@@ -255,7 +256,7 @@ mod saves {
         let _cluster = start_with_key("idle").await;
         let saved_time = async || load_saved("idle").await.expect("the cluster is saved").now;
         let before = saved_time().await;
-        poll("later save", async || (saved_time().await > before).then_some(()).ok_or(())).await;
+        wait_until("later save", async || saved_time().await > before).await;
     }
 
     #[wasm_bindgen_test]
@@ -341,7 +342,7 @@ mod tabs {
         let cluster = open_with_unsaved_action("stolen").await;
         let _thief = locks::acquire(&database("stolen"), LockMode::Steal, || {}).await;
         wait_for_takeover(&cluster).await;
-        take_lock(&disk("stolen")).await;
+        wait_for_release(&disk("stolen")).await;
         assert_eq!(saved_latency("stolen").await, Some(21));
     }
 
@@ -391,7 +392,7 @@ mod changed_storage {
         delete_database(&database("orphans")).await;
         cluster.act(set_latency(21)).await;
         cluster.wait_for_notice(|notice| matches!(notice, Notice::CannotOpen(_))).await;
-        take_lock(&disk("orphans")).await;
+        wait_for_release(&disk("orphans")).await;
         drop(cluster);
 
         assert!(matches!(open_and_fail("orphans").await, OpenError::Corrupt { .. }));
@@ -477,7 +478,7 @@ mod wiping {
         assert_eq!(load_saved("reset").await, None);
         assert!(has_data("reset").await);
         drop(cluster);
-        take_lock(&database("reset")).await;
+        wait_for_release(&database("reset")).await;
         drop(lock);
 
         assert_eq!(recorded_actions("reset").await, []);
@@ -500,7 +501,7 @@ mod wiping {
         assert!(database_exists(&disk("week-1")).await);
 
         drop(open_tab);
-        take_lock(&database("week-1")).await;
+        wait_for_release(&database("week-1")).await;
         delete().await;
         assert!(!database_exists(&database("week-1")).await);
         assert!(!database_exists(&disk("week-1")).await);
@@ -510,7 +511,7 @@ mod wiping {
     #[wasm_bindgen_test]
     async fn new_cluster_gets_unused_name_and_is_saved_after_its_disks() {
         drop(open_paused("fork-2").await);
-        take_lock(&database("fork-2")).await;
+        wait_for_release(&database("fork-2")).await;
         let _open_tab = take_lock(&database("fork-3")).await;
         Disk::open_or_create(&disk("fork-4")).await.expect("create orphaned disk");
         let lock = take_lock(&disk("fork-5")).await;

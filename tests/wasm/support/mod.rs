@@ -46,3 +46,7 @@ pub(crate) async fn poll<T, E: Debug>(what: &str, probe: impl AsyncFn() -> Resul
         TimeoutFuture::new(POLL_INTERVAL_MS).await;
     }
 }
+
+pub(crate) async fn wait_until(what: &str, condition: impl AsyncFn() -> bool) {
+    poll(what, async || if condition().await { Ok(()) } else { Err(()) }).await;
+}

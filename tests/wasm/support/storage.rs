@@ -11,7 +11,7 @@ use worker::{
     locks::{self, Lock, LockMode},
 };
 
-use super::poll;
+use super::{poll, wait_until};
 
 #[wasm_bindgen]
 extern "C" {
@@ -97,17 +97,23 @@ pub(crate) async fn take_lock(name: &str) -> Lock {
     poll("free lock", async || try_lock().await.expect("request lock").ok_or(name)).await
 }
 
+/// Whether the lock `name` is among the browser's `held` or `pending` ones.
+async fn is_lock_listed(list: &str, name: &str) -> bool {
+    let get = |object: &JsValue, key: &str| Reflect::get(object, &key.into()).expect("an object");
+    let state = JsFuture::from(query_locks()).await.expect("query locks");
+    Array::from(&get(&state, list)).iter().any(|lock| get(&lock, "name") == name)
+}
+
 pub(crate) async fn is_locked(name: &str) -> bool {
-    locks::acquire(name, LockMode::IfFree, || {}).await.expect("request lock").is_none()
+    is_lock_listed("held", name).await
+}
+
+/// Waits until the holder of a lock has exited, or its release has taken effect.
+pub(crate) async fn wait_for_release(name: &str) {
+    wait_until("release of the lock", async || !is_locked(name).await).await;
 }
 
 /// Waits until a worker is waiting for the lock `name`.
 pub(crate) async fn wait_for_lock_request(name: &str) {
-    let get = |object: &JsValue, key: &str| Reflect::get(object, &key.into()).expect("an object");
-    let find_request = async || {
-        let state = JsFuture::from(query_locks()).await.expect("query locks");
-        let pending = Array::from(&get(&state, "pending"));
-        pending.iter().find(|request| get(request, "name") == name).ok_or(name)
-    };
-    poll("request for the lock", find_request).await;
+    wait_until("request for the lock", async || is_lock_listed("pending", name).await).await;
 }
