@@ -7,6 +7,7 @@ let heldTimers = null;
 let lastTimer = 0;
 
 const controls = {
+  ping() {},
   closeConnections() {
     for (const connection of connections) connection.close();
     connections.clear();
@@ -41,10 +42,18 @@ IDBDatabase.prototype.transaction = function (tables, mode, options) {
   return begun;
 };
 
+const withNewRows = new WeakSet();
+const { put } = IDBObjectStore.prototype;
+IDBObjectStore.prototype.put = function (value, key) {
+  withNewRows.add(this.transaction);
+  return put.call(this, value, key);
+};
+
 // The requests succeed first, as they do when a commit exceeds the quota.
 function abortAtEnd(begun, name) {
   queueMicrotask(() => {
     begun.objectStore(begun.objectStoreNames[0]).count().onsuccess = () => {
+      if (name === "QuotaExceededError" && !withNewRows.has(begun)) return;
       Object.defineProperty(begun, "error", { value: new DOMException("a test's fault", name) });
       begun.abort();
     };

@@ -1,6 +1,7 @@
 //! Tests for the IndexedDB disk. They run in a dedicated worker in a real browser.
 
 use bytes::Bytes;
+use futures_util::future::join;
 use raftstore::{image::MemoryDisk, rows};
 use types::{
     disk::{DISK_VERSION, DiskImage, DiskWrite, Row, RowKey, RowOp, Table},
@@ -43,11 +44,6 @@ async fn create_empty_disk(name: &str) -> Disk {
     disk
 }
 
-fn row_values(image: &DiskImage) -> Vec<(&RowKey, &[u8])> {
-    let rows = image.rows.iter();
-    rows.map(|row| (&row.key, row.value.bytes.as_ref())).collect()
-}
-
 #[wasm_bindgen_test]
 async fn writes_survive_reopen() {
     let disk = create_empty_disk("rp/test/reopen").await;
@@ -87,25 +83,34 @@ async fn aborted_transaction_changes_nothing() {
     assert_eq!(disk.load().await, before);
 }
 
+/// Transactions on one connection run in the order in which they begin.
 #[wasm_bindgen_test]
 async fn concurrent_reader_never_sees_partial_write() {
-    let name = "rp/test/between";
-    let disk = create_empty_disk(name).await;
-    let other = Disk::open(name).await.expect("open database");
-    let keys: Vec<Vec<u8>> = (0..500_u32).map(|n| n.to_be_bytes().to_vec()).collect();
-    let put_all = |value: &[u8]| keys.iter().map(|key| put_op(key, value)).collect::<Vec<_>>();
-    disk.write(&build_disk_write(1, put_all(b"one"))).await.expect("write rows");
-    let second = build_disk_write(2, put_all(b"two"));
-    let both = futures_util::future::join(disk.write(&second), other.load());
-    let (written, seen) = both.await;
+    let disk = create_empty_disk("rp/test/between").await;
+    let put_all = |cycle: u8| {
+        let ops = (0..2_000_u32).map(|key| put_op(&key.to_be_bytes(), &[cycle]));
+        build_disk_write(cycle.into(), ops.collect())
+    };
+    let mut model = MemoryDisk::new();
+    model.apply(&put_all(1));
+    let (written, seen_after) = join(disk.write(&put_all(1)), disk.load()).await;
     assert_eq!(written, Ok(()));
-    let seen = seen.expect("load disk image");
-    let values: std::collections::BTreeSet<&[u8]> = row_values(&seen)
-        .into_iter()
-        .filter(|(key, _)| key.table() == Table::Data)
-        .map(|(_, value)| value)
-        .collect();
-    assert_eq!(values.len(), 1, "a reader saw a partial write");
+    assert!(seen_after == Ok(model.image()), "the reader missed part of an earlier write");
+
+    let (seen_before, written) = join(disk.load(), disk.write(&put_all(2))).await;
+    assert_eq!(written, Ok(()));
+    assert!(seen_before == Ok(model.image()), "the reader saw part of a later write");
+}
+
+#[wasm_bindgen_test]
+async fn rejected_request_undoes_earlier_ones() {
+    let disk = create_empty_disk("rp/test/rejected").await;
+    // These keys are of different tables, and IndexedDB rejects their order.
+    let from = RowKey::RaftLog { region: RegionId::new(2), first: LogIndex::new(1) };
+    let to = RowKey::RaftState { region: RegionId::new(1) };
+    let write = build_disk_write(1, vec![put_op(b"a", b"1"), RowOp::DeleteRange { from, to }]);
+    assert!(matches!(disk.write(&write).await, Err(DiskError::Refused { .. })));
+    assert_eq!(disk.load().await, Ok(DiskImage::default()));
 }
 
 #[wasm_bindgen_test]
@@ -333,6 +338,9 @@ async fn wiped_disk_is_empty_and_writable() {
     let name = "rp/test/wipe";
     let disk = create_empty_disk(name).await;
     disk.write(&build_disk_write(1, vec![put_op(b"a", b"1")])).await.expect("write rows");
+    for table in Table::ALL {
+        put_record(name, table.name(), &"stranger".into(), &JsValue::NULL).await;
+    }
     disk.wipe().await.expect("wipe database");
     assert_eq!(disk.load().await, Ok(DiskImage::default()));
     disk.write(&build_disk_write(1, vec![put_op(b"b", b"2")])).await.expect("write rows");

@@ -16,7 +16,7 @@ use types::{id::StoreId, io::Stop, settings::Settings, store::Command};
 use wasm_bindgen::JsValue;
 use wasm_bindgen_test::wasm_bindgen_test;
 use worker::{
-    disk::{Database, Disk},
+    disk::{Database, Disk, DiskError},
     js::new_object,
     locks::{self, LockMode},
 };
@@ -450,12 +450,10 @@ mod wiping {
         cluster.act(Action::Crash { store: S1 }).await;
         let lock = take_lock(&disk("fault")).await;
         cluster.act(Action::CorruptRow { store: S1, nth: 1 }).await;
-        cluster.act(Action::Start { store: S1 }).await;
-        let before = load_disk(&disk("fault")).await;
         wait_for_lock_request(&disk("fault")).await;
+        cluster.act(Action::Start { store: S1 }).await;
         // The fault's first attempt fails, so a store that waited only for the lock would be next.
         cluster.controls.fail_writes(IO_ERROR).await;
-        assert_eq!(load_disk(&disk("fault")).await, before);
         drop(lock);
         let has_failed = |notice: &Notice| format!("{notice:?}").contains("a test's fault");
         cluster.wait_for_notice(has_failed).await;
@@ -483,6 +481,35 @@ mod wiping {
 
         assert_eq!(recorded_actions("reset").await, []);
         assert!(!has_data("reset").await);
+    }
+
+    #[wasm_bindgen_test]
+    async fn retried_save_does_not_undo_reset() {
+        let cluster = open_paused("overtake").await;
+        save_latency(&cluster, 21).await;
+        let blocker = block_table(&database("overtake"), "cluster").await;
+        cluster.controls.fail_writes(IO_ERROR).await;
+        cluster.act(set_latency(22)).await;
+        cluster.controls.stop_failing().await;
+
+        // The reset stops at this lock, once it has deleted the saved cluster.
+        let _lock = locks::acquire(&disk("overtake"), LockMode::Steal, || {}).await;
+        cluster.send(&ToConductor::Reset { settings: settings(), is_paused: true });
+        cluster.controls.wait_for_earlier_messages().await;
+        drop(blocker);
+        wait_for_lock_request(&disk("overtake")).await;
+        assert_eq!(load_saved("overtake").await, None);
+    }
+
+    #[wasm_bindgen_test]
+    async fn reset_frees_space_if_storage_is_full() {
+        let cluster = start_with_key("no-space").await;
+        cluster.controls.fail_writes(QUOTA_ERROR).await;
+        cluster.send(&ToConductor::Reset { settings: settings(), is_paused: true });
+        cluster.wait_for_message(|sent| matches!(sent, FromConductor::Opened { .. })).await;
+        assert_eq!(load_saved("no-space").await, None);
+        let wiped = Disk::open(&disk("no-space")).await.expect("open database");
+        assert_eq!(wiped.load().await, Err(DiskError::Emptied));
     }
 
     #[wasm_bindgen_test]

@@ -11,7 +11,8 @@ use worker::js::new_object;
 
 use super::poll;
 
-/// The name of the error with which a transaction fails if browser storage is full.
+/// The name of the error with which a transaction fails if browser storage is full. One that only
+/// deletes rows still succeeds.
 pub(crate) const QUOTA_ERROR: &str = "QuotaExceededError";
 /// The name of the error with which a transaction fails after an I/O error.
 pub(crate) const IO_ERROR: &str = "UnknownError";
@@ -41,6 +42,10 @@ impl Controls {
         let message = new_object(&[("control", control.into()), ("argument", argument)]);
         self.worker.post_message(&message).expect("the message can be sent");
         poll(control, async || self.result.take().ok_or(())).await
+    }
+
+    pub(crate) async fn wait_for_earlier_messages(&self) {
+        self.call("ping", JsValue::NULL).await;
     }
 
     /// Closes the worker's connections to IndexedDB, as the browser does when it deletes a site's

@@ -1,7 +1,7 @@
 //! Decides when to save the cluster: after every action, soon after other changes, and once a
 //! second while only time passes.
 
-use std::{collections::VecDeque, rc::Rc};
+use std::collections::VecDeque;
 
 use bytes::Bytes;
 use cluster::SavedCluster;
@@ -33,9 +33,6 @@ pub(super) struct Autosave {
     next_us: u64,
     last: Option<LastSave>,
     reported_error: Option<String>,
-    /// Lives as long as this instance. An asynchronous save checks it when it completes, and
-    /// discards its result if the cluster was replaced in the meantime.
-    token: Rc<()>,
 }
 
 #[derive(Debug)]
@@ -135,14 +132,9 @@ impl Live {
         autosave.busy = true;
         let chunks = autosave.chunks.clone();
         let host = self.host.clone();
-        let token = Rc::downgrade(&autosave.token);
         spawn_local(async move {
             let result = db.save(&saved, &chunks).await;
             let Some(host) = host.upgrade() else { return };
-            // Ignore the result if the cluster was replaced during the save.
-            if token.upgrade().is_none() {
-                return;
-            }
             if result == Err(DiskError::NoDatabase) {
                 return host.replace_deleted_cluster(saved.settings).await;
             }

@@ -8,6 +8,7 @@ use std::{
 
 use bytes::Bytes;
 use cluster::{SavedCluster, SavedError};
+use futures_util::lock::Mutex;
 use idb::{ObjectStore, Query, Request};
 use js_sys::{Array, Uint8Array};
 use protocol::OpenError;
@@ -65,12 +66,19 @@ struct SavedSegment {
 pub(crate) struct ClusterDb {
     name: String,
     database: RefCell<Rc<Database>>,
+    /// Held for a write and its retry. Otherwise, a retried save could undo a reset, or complete
+    /// after the next cluster has started.
+    writing: Mutex<()>,
 }
 
 impl ClusterDb {
     pub(crate) async fn open(name: &str) -> Result<Self, DiskError> {
         let database = Database::open_or_create(name, SCHEMA_VERSION, &TABLES).await?;
-        Ok(Self { name: name.to_owned(), database: RefCell::new(Rc::new(database)) })
+        Ok(Self {
+            name: name.to_owned(),
+            database: RefCell::new(Rc::new(database)),
+            writing: Mutex::new(()),
+        })
     }
 
     fn database(&self) -> Rc<Database> {
@@ -131,6 +139,7 @@ impl ClusterDb {
         saved: &SavedCluster,
         chunks: &VecDeque<Chunk>,
     ) -> Result<(), DiskError> {
+        let _writing = self.writing.lock().await;
         if self.try_save(saved, chunks).await.is_ok() {
             return Ok(());
         }
@@ -195,6 +204,7 @@ impl ClusterDb {
         row: Option<(&str, &JsValue)>,
         chunks: &[Chunk],
     ) -> Result<(), DiskError> {
+        let _writing = self.writing.lock().await;
         if self.try_replace_all(row, chunks).await.is_ok() {
             return Ok(());
         }
