@@ -15,7 +15,7 @@ use tests::harness::{dist_dir, repo_root};
 const ESCAPED: [char; 7] = ['\n', '\t', '<', '>', '&', '"', '\''];
 /// Shorter fragments, such as `defer rf.mu.Unlock()`, occur in any Go program.
 const MIN_FRAGMENT_BYTES: usize = 24;
-/// Enough for the excerpts of the example, and for the course's names that the kit must use too.
+/// Enough for the two lines of the example, and for the course's names that the kit must use too.
 const MAX_FRAGMENTS_PER_FILE: usize = 12;
 /// The signatures of gzip, ZIP and Zstandard, whose contents the scan cannot read.
 const COMPRESSED: [&[u8]; 3] = [b"\x1f\x8b", b"PK\x03\x04", b"\x28\xb5\x2f\xfd"];
