@@ -9,7 +9,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use crate::page::{Page, by};
 
 const PANIC_LINE: &str =
-    "panic: [region 1] 2 unexpected raft log index: lastIndex 9 < appliedIndex 26";
+    "panic: [region 1] 2 unexpected raft log index: lastIndex 12 < appliedIndex 40";
 
 /// Answers the page's latest query, as the finder's worker would.
 async fn answer_query(page: &mut Page) {

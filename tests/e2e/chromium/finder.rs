@@ -31,7 +31,7 @@ async fn finder_loads_after_a_failed_download() -> Result<()> {
         page.find(&by("download-problem")).await?;
 
         fixture.server.reconfigure(Hosting::default());
-        page.paste(&by("finder-text"), "lastIndex 9 < appliedIndex 26").await?;
+        page.paste(&by("finder-text"), "lastIndex 12 < appliedIndex 40").await?;
         page.find(&by("finder-found")).await?;
         ensure!(!page.is_visible(&by("download-problem")).await?, "the error is still shown");
         Ok(())

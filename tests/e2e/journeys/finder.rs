@@ -16,7 +16,7 @@ async fn finder_loads_on_demand_and_plays_bug_demo() -> Result<()> {
         ensure!(loaded.is_empty(), "the finder loaded eagerly: {loaded:?}");
         crate::rows::run_from_search(&page, "finder").await?;
         // Do not type the line: its prefixes match too, and each new answer collapses the cause.
-        page.paste(&by("finder-text"), "lastIndex 9 < appliedIndex 26").await?;
+        page.paste(&by("finder-text"), "lastIndex 12 < appliedIndex 40").await?;
         page.click(&by("finder-cause").with("cause", "snapshot-keeps-log")).await?;
         page.click(&by("finder-watch")).await?;
         page.wait_for_data(&by("past"), "moving", "false").await?;

@@ -153,10 +153,8 @@ pub struct Cause {
     pub sign: String,
     /// How to confirm or rule out this cause.
     pub check: String,
-    /// A description of the fix.
+    /// What must hold, where and why. It is never code, because the labs are graded.
     pub fix: String,
-    /// The fix as code. May be empty.
-    pub code: Vec<CodeLine>,
     /// The name of the injected bug that simulates this mistake. May be empty. The cause has a demo
     /// if `www/scenarios/bugs` has a file with this name.
     pub bug: String,
@@ -164,14 +162,4 @@ pub struct Cause {
     pub lesson: String,
     /// The id of a related scenario. May be empty.
     pub scenario: String,
-}
-
-/// A line of code.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct CodeLine {
-    /// The diff marker: `+` for an added line, `-` for a removed line, or a space for a context
-    /// line.
-    pub mark: char,
-    /// The text of the line, without the diff marker.
-    pub text: String,
 }

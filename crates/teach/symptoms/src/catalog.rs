@@ -1,5 +1,5 @@
 //! The symptoms and tests of one course. Each course is parsed separately, so a catalog cannot
-//! contain entries, advice or code that the data files mark as belonging to another course.
+//! contain entries or advice that the data files mark as belonging to another course.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -161,9 +161,9 @@ impl PossibleCause {
     }
 
     fn has_keywords(&self, input: &Input) -> bool {
-        let CauseEntry { title, check, fix, code, .. } = &self.entry;
+        let CauseEntry { title, check, fix, .. } = &self.entry;
         let texts = [title, &self.clue, check, fix].map(|text| format!("{}\n{}", text.en, text.zh));
-        has_all_words(&format!("{}\n{code}", texts.join("\n")), input)
+        has_all_words(&texts.join("\n"), input)
     }
 
     pub(crate) fn fit(&self, test: &Test) -> Fit {

@@ -191,8 +191,6 @@ pub(crate) struct CauseEntry {
     pub(crate) check: Text,
     #[serde(default)]
     pub(crate) fix: Text,
-    #[serde(default)]
-    pub(crate) code: String,
     #[serde(default, rename = "course")]
     overrides: BTreeMap<Course, CauseOverride>,
     #[serde(default)]
@@ -206,16 +204,14 @@ pub(crate) struct CauseEntry {
 #[derive(Debug, Clone, Deserialize)]
 #[serde(deny_unknown_fields)]
 struct CauseOverride {
-    fix: Option<Text>,
-    code: Option<String>,
+    fix: Text,
 }
 
 impl CauseEntry {
     /// Applies the overrides of `course`.
     pub(crate) fn for_course(mut self, course: Course) -> Self {
-        if let Some(CauseOverride { fix, code }) = self.overrides.remove(&course) {
-            self.fix = fix.unwrap_or(self.fix);
-            self.code = code.unwrap_or(self.code);
+        if let Some(CauseOverride { fix }) = self.overrides.remove(&course) {
+            self.fix = fix;
         }
         self
     }

@@ -19,8 +19,6 @@ mod show;
 mod template;
 mod test_index;
 
-pub use answer::{
-    Answer, Cause, CodeLine, Course, Found, MatchQuality, Piece, Question, TestGroup,
-};
+pub use answer::{Answer, Cause, Course, Found, MatchQuality, Piece, Question, TestGroup};
 pub use data::DataError;
 pub use library::Library;

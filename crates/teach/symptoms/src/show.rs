@@ -3,7 +3,7 @@
 use i18n::Lang;
 
 use crate::{
-    answer::{Cause, CodeLine, Found, Piece},
+    answer::{Cause, Found, Piece},
     catalog::{PossibleCause, Symptom},
     input::Input,
     template::Match,
@@ -63,19 +63,10 @@ impl PossibleCause {
             sign: self.clue.get(lang).to_owned(),
             check: entry.check.get(lang).to_owned(),
             fix: entry.fix.get(lang).to_owned(),
-            code: entry.code.lines().map(parse_code_line).collect(),
             bug: entry.bug.clone(),
             lesson: entry.lesson.clone(),
             scenario: entry.scenario.clone(),
         }
-    }
-}
-
-/// Splits the diff marker off a line of code.
-fn parse_code_line(line: &str) -> CodeLine {
-    CodeLine {
-        mark: line.chars().next().filter(|mark| matches!(mark, '+' | '-')).unwrap_or(' '),
-        text: line.strip_prefix(['+', '-', ' ']).unwrap_or(line).to_owned(),
     }
 }
 

@@ -322,6 +322,21 @@ fn clues_are_plain_text() {
     }
 }
 
+/// The labs are graded, so a fix may name functions and fields, but not spell out statements.
+#[test]
+fn fixes_contain_no_go_code() {
+    let is_operator = |character| "=<>{}[]+%&|!;".contains(character);
+    for course in Course::ALL {
+        let found = [Lang::En, Lang::Zh].map(|lang| list_catalog(course, lang)).concat();
+        for cause in found.iter().flat_map(|found| &found.causes) {
+            let mut code_spans = cause.fix.split('`').skip(1).step_by(2);
+            let has_statement = code_spans.any(|span| span.contains(is_operator));
+            let has_block = cause.fix.contains(['\n', '{', '=']);
+            assert!(!has_statement && !has_block, "{}: {}", cause.id, cause.fix);
+        }
+    }
+}
+
 #[test]
 fn fatal_line_comes_first_in_colored_output() {
     let output = "\u{1b}[32m2024/03/01 10:11:12.345 server.go:99: [info] start store\u{1b}[0m\r\n\

@@ -78,23 +78,9 @@ struct CauseProps {
 fn Fix(CauseProps { cause }: &CauseProps) -> Html {
     let t = use_translation();
     let is_embed = *use_selector(|page| page.session.setup.embed);
-    let code = cause.code.iter().map(|line| {
-        let text = format!("{}\n", line.text);
-        match line.mark {
-            '+' => html! { <ins class="cause__added">{ text }</ins> },
-            '-' => html! { <del class="cause__removed">{ text }</del> },
-            _ => html! { { text } },
-        }
-    });
     html! {
         <div class="cause__fix" data-testid="finder-details" data-cause={cause.id.clone()}>
             <p><RichText text={cause.fix.clone()} /></p>
-            if !cause.code.is_empty() {
-                <pre class="cause__code" tabindex="0" role="group"
-                    aria-label={t.t(key!("finder-code"))}>
-                    <code>{ for code }</code>
-                </pre>
-            }
             // An embed has no room for a demo.
             if !is_embed {
                 <DemoButtons {cause} />

@@ -27,5 +27,4 @@ finder-fix = Fix
 finder-fix-and-demo = Fix and demo
 finder-guess = Quiz: identify the bug in a sample run
 finder-lab = To find the cause in your own code, run the lab’s tests here and see which Raft rule is violated first.
-finder-code = Example fix
 finder-watch = Show me

@@ -27,5 +27,4 @@ finder-fix = 修复方法
 finder-fix-and-demo = 修复方法与演示
 finder-guess = 小测验：辨认示例运行中的缺陷
 finder-lab = 要在自己的代码中找到原因，可在此运行实验的测试，查看最先违反的 Raft 规则。
-finder-code = 修复代码
 finder-watch = 演示
