@@ -50,7 +50,7 @@ impl Host {
         let node = RawNode::with_rules(config.clone(), disk.clone(), rules)
             .map_err(|_| Violation::InvalidDisk)?;
         let has_stored_members = disk.conf_state.iter().all(|stored| stored == node.conf_state());
-        require(has_stored_members, Violation::Membership)?;
+        require(has_stored_members, Violation::MembershipAgreement)?;
         let hard_state = disk.hard_state;
         Ok(Self { config, rules, node, disk, hard_state, writes: VecDeque::new() })
     }

@@ -5,8 +5,6 @@
 pub enum Violation {
     #[error("R1: two peers acted as the leader of one term")]
     ElectionSafety,
-    #[error("R1: a peer became leader without the persisted votes of a quorum")]
-    ElectionQuorum,
     #[error("R3: two logs share an entry but differ before it")]
     LogMatching,
     #[error("R4: a leader lacks an entry that was committed in an earlier term")]
@@ -25,12 +23,16 @@ pub enum Violation {
     CurrentTermCommit,
     #[error("R12: a peer relied on a vote or an entry that it had not persisted")]
     PersistBeforeResponding,
-    #[error("R13: a peer campaigned as a non-voter, or restarted with another membership")]
+    #[error("R13: a peer campaigned as a non-voter")]
     Membership,
     #[error("R14: a read missed an entry that was committed when it was issued")]
     ReadSafety,
     #[error("R15: a follower's next index is not above its match index")]
     Progress,
+    #[error("R18: a peer became leader without the persisted votes of a quorum")]
+    ElectionQuorum,
+    #[error("R19: a peer restarted with a membership other than the one on its disk")]
+    MembershipAgreement,
     #[error("a peer rejected another peer's message as invalid")]
     InvalidMessage,
     #[error("a peer could not restart from its disk")]

@@ -50,7 +50,7 @@ fn election_bugs_have_shortest_counterexamples() {
 #[test]
 fn membership_bugs_have_shortest_counterexamples() {
     for (bug, violation, steps) in [
-        ("persisted_membership_ignored", Violation::Membership, 7),
+        ("persisted_membership_ignored", Violation::MembershipAgreement, 7),
         ("election_without_joint_quorum", Violation::ElectionQuorum, 11),
         ("commit_without_joint_quorum", Violation::CommittedOnQuorum, 14),
         ("learners_counted_in_quorum", Violation::CommittedOnQuorum, 18),

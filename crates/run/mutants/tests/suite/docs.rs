@@ -30,8 +30,9 @@ fn docs_reference_existing_bugs() {
 /// The engine's comments do not name pitfalls, so these links are the only connection.
 #[test]
 fn every_pitfall_links_to_existing_code() {
-    let rows = include_str!("../../PITFALLS.md").lines();
-    for row in rows.filter(|row| row.starts_with("| S") || row.starts_with("| X")) {
+    let rows = include_str!("../../PITFALLS.md").lines().filter(|line| line.starts_with('|'));
+    let header_rows = 2;
+    for row in rows.skip(header_rows) {
         let links = row.trim_end_matches(" |").rsplit("| ").next().expect("a row has cells");
         for link in links.split(", ") {
             let link = link.strip_prefix('[').and_then(|link| link.strip_suffix(')'));
