@@ -131,6 +131,25 @@ pub struct Found {
     pub ordered_for: String,
     /// All possible causes. Those that fit the failed test come first.
     pub causes: Vec<Cause>,
+    /// The cause through which a search by keywords has found the symptom, if any.
+    pub matched_cause: Option<CauseMatch>,
+}
+
+impl Found {
+    /// Whether the query is a keyword of one of the causes.
+    #[must_use]
+    pub fn has_keyword(&self) -> bool {
+        self.matched_cause.is_some_and(|matched| matched.is_keyword)
+    }
+}
+
+/// A cause that matches a search by keywords.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CauseMatch {
+    /// The position in [`Found::causes`].
+    pub position: usize,
+    /// Whether the query is one of the cause's keywords, as opposed to words from its text.
+    pub is_keyword: bool,
 }
 
 /// A segment of an error line.

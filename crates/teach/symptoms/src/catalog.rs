@@ -6,12 +6,13 @@ use std::collections::{BTreeMap, BTreeSet};
 use i18n::Lang;
 
 use crate::{
-    answer::{Course, TestGroup},
+    answer::{CauseMatch, Course, Found, TestGroup},
     data::{
         self, CauseEntry, CauseReference, Condition, DataError, SharedData, SymptomEntry,
         TestGroupEntry, Text,
     },
     input::Input,
+    name::{bare_name, keyword_letters},
     sections::{Section, Sections},
     template::{Match, Template},
     test_index::{Test, TestIndex},
@@ -111,16 +112,23 @@ impl Catalog {
         occurrences
     }
 
-    /// Finds the symptoms whose name, samples or description contain every word of `input`, and
-    /// then those with a cause that does.
-    pub(crate) fn search_keywords(&self, input: &Input) -> Vec<&Symptom> {
-        let (mut found, others): (Vec<_>, Vec<_>) =
-            self.symptoms.iter().partition(|symptom| symptom.has_keywords(input));
-        found.extend(
-            others
-                .into_iter()
-                .filter(|symptom| symptom.causes.iter().any(|cause| cause.has_keywords(input))),
-        );
+    /// Finds the symptoms with a cause that has `input` as a keyword, then those whose name,
+    /// samples or description contain every word of it, and then those with a cause that does. Go
+    /// code that no entry quotes is looked up by its last name.
+    pub(crate) fn search_keywords(&self, input: &Input, lang: Lang) -> Vec<Found> {
+        let name = bare_name(input.text.trim());
+        let keyword = keyword_letters(name);
+        let search = |words: &Input| -> Vec<Found> {
+            self.symptoms
+                .iter()
+                .filter_map(|symptom| symptom.search(words, &keyword, lang))
+                .collect()
+        };
+        let mut found = search(input);
+        if found.is_empty() {
+            found = search(&Input::new(name));
+        }
+        found.sort_by_key(|found| (!found.has_keyword(), found.matched_cause.is_some()));
         found
     }
 
@@ -160,7 +168,11 @@ impl PossibleCause {
         })
     }
 
-    fn has_keywords(&self, input: &Input) -> bool {
+    fn has_keyword(&self, keyword: &str) -> bool {
+        self.entry.keywords.split_whitespace().any(|own| keyword_letters(own) == keyword)
+    }
+
+    fn has_words(&self, input: &Input) -> bool {
         let CauseEntry { title, check, fix, .. } = &self.entry;
         let texts = [title, &self.clue, check, fix].map(|text| format!("{}\n{}", text.en, text.zh));
         has_all_words(&texts.join("\n"), input)
@@ -202,7 +214,21 @@ impl Symptom {
         Ok(Self { entry, course, templates, causes })
     }
 
-    fn has_keywords(&self, input: &Input) -> bool {
+    /// Returns the symptom if a cause has `keyword`, or if the symptom or a cause has `words`.
+    fn search(&self, words: &Input, keyword: &str, lang: Lang) -> Option<Found> {
+        let by_keyword = self.causes.iter().position(|cause| cause.has_keyword(keyword));
+        let matched_cause = match by_keyword {
+            Some(position) => Some(CauseMatch { position, is_keyword: true }),
+            None if self.has_words(words) => None,
+            None => {
+                let position = self.causes.iter().position(|cause| cause.has_words(words))?;
+                Some(CauseMatch { position, is_keyword: false })
+            }
+        };
+        Some(Found { matched_cause, ..self.to_catalog_entry(None, lang) })
+    }
+
+    fn has_words(&self, input: &Input) -> bool {
         let SymptomEntry { id, samples, meaning, .. } = &self.entry;
         let text = format!("{id}\n{}\n{}\n{}", samples.join("\n"), meaning.en, meaning.zh);
         has_all_words(&text, input)

@@ -14,11 +14,15 @@ mod catalog;
 mod data;
 mod input;
 mod library;
+mod name;
 mod sections;
 mod show;
 mod template;
 mod test_index;
 
-pub use answer::{Answer, Cause, Course, Found, MatchQuality, Piece, Question, TestGroup};
+pub use answer::{
+    Answer, Cause, CauseMatch, Course, Found, MatchQuality, Piece, Question, TestGroup,
+};
 pub use data::DataError;
 pub use library::Library;
+pub use name::{bare_name, keyword_letters};

@@ -36,6 +36,8 @@ struct Score {
     /// A test name counts most, because students copy panic messages from etcd into their own code.
     has_known_test: bool,
     outcome: MatchQuality,
+    /// Lets the course that explains a keyword win over those that only mention it.
+    has_keyword: bool,
     /// Lets a course-specific error win over a Go panic that matches every course.
     lines: usize,
     /// Identifies the course of a Go panic or race report by its stack trace.
@@ -160,9 +162,7 @@ impl<'a> Lookup<'a> {
         } else if found.is_empty() {
             // A test's name asks for that test's catalog, even if a cause mentions the test.
             if input.text.len() <= MAX_QUERY_BYTES && sections.failed_test().is_none() {
-                let symptoms = catalog.search_keywords(input);
-                found =
-                    symptoms.iter().map(|symptom| symptom.to_catalog_entry(None, lang)).collect();
+                found = catalog.search_keywords(input, lang);
             }
             if found.is_empty() { MatchQuality::NoMatch } else { MatchQuality::Keywords }
         } else {
@@ -208,6 +208,7 @@ impl<'a> Lookup<'a> {
         Score {
             has_known_test: self.sections.has_known_test(),
             outcome: self.outcome,
+            has_keyword: self.found.iter().any(Found::has_keyword),
             lines,
             has_stack_trace: lines > 0 && self.has_module_path,
         }

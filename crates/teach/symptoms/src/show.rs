@@ -50,6 +50,7 @@ impl Symptom {
                 .map(|test| test.stem.clone())
                 .unwrap_or_default(),
             causes: causes.iter().map(|cause| cause.translate(lang)).collect(),
+            matched_cause: None,
         }
     }
 }

@@ -66,11 +66,17 @@ impl Finder {
         }
     }
 
-    /// Expands a symptom. If it has several causes, none is preselected.
+    /// Expands a symptom, and the cause that matches the query or is the only one.
     pub(crate) fn expand(&mut self, symptom: Option<usize>) {
         self.symptom = symptom;
-        self.cause =
-            self.expanded_symptom().and_then(|found| (found.causes.len() == 1).then_some(0));
+        let has_one_cause = self.expanded_symptom().is_some_and(|found| found.causes.len() == 1);
+        self.cause = self.matched_cause().or(has_one_cause.then_some(0));
+    }
+
+    /// The position of the cause through which a search has found the expanded symptom.
+    #[must_use]
+    pub fn matched_cause(&self) -> Option<usize> {
+        Some(self.expanded_symptom()?.matched_cause?.position)
     }
 
     /// The causes of the expanded symptom that have a demo.

@@ -31,12 +31,13 @@ pub(super) fn CauseItem(
     let t = use_translation();
     let dispatch = use_dispatch();
     let is_expanded = *use_selector(|page| page.finder.cause) == Some(*position);
+    let is_match = *use_selector(|page| page.finder.matched_cause()) == Some(*position);
     let is_ruled_out = use_selector(|page| page.finder.ruled_out.clone()).contains(&cause.id);
     let id = cause.id.clone();
     let rule_out =
         dispatch.callback(move |event: Event| FinderMsg::RuleOut(id.clone(), is_checked(&event)));
     html! {
-        <li class="cause">
+        <li class={classes!("cause", is_match.then_some("cause--match"))}>
             <label class={classes!("cause__title",
                 is_ruled_out.then_some("cause__title--ruled-out"))}>
                 <input type="checkbox" data-testid="finder-rule-out" data-cause={cause.id.clone()}
@@ -76,7 +77,6 @@ struct CauseProps {
 
 #[function_component]
 fn Fix(CauseProps { cause }: &CauseProps) -> Html {
-    let t = use_translation();
     let is_embed = *use_selector(|page| page.session.setup.embed);
     html! {
         <div class="cause__fix" data-testid="finder-details" data-cause={cause.id.clone()}>

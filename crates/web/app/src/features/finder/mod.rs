@@ -6,7 +6,8 @@ mod symptom;
 
 use app_logic::{Msg, Overlay, features::finder::FinderMsg};
 use i18n::{key, message};
-use ui::{Dialog, Icon, browser::may_take_focus, field_value};
+use ui::{Dialog, Icon, browser, field_value};
+use web_sys::{ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;
 
 use self::{
@@ -28,12 +29,20 @@ fn Finder() -> Html {
     let dispatch = use_dispatch();
     let finder = use_selector(|page| page.finder.clone());
     let rows = finder.text.lines().count().clamp(2, 6);
+    // The cause cannot do this itself, because its effects run before the dialog has opened.
+    use_effect_with((finder.symptom, finder.matched_cause()), |_| {
+        if let Ok(Some(cause)) = browser::document().query_selector(".cause--match") {
+            let options = ScrollIntoViewOptions::new();
+            options.set_block(ScrollLogicalPosition::Nearest);
+            cause.scroll_into_view_with_scroll_into_view_options(&options);
+        }
+    });
     html! {
         <Dialog wide=true class="finder" test_id="finder" title={t.t(key!("finder-title"))}
             onclose={dispatch.on(Msg::Close)}>
             <p class="muted">{ t.t(key!("finder-explained")) }</p>
             <textarea class="field finder__query" data-testid="finder-text"
-                autofocus={may_take_focus()}
+                autofocus={browser::may_take_focus()}
                 rows={rows.to_string()} spellcheck="false" autocapitalize="off"
                 aria-label={t.t(key!("finder-label"))} placeholder={t.t(key!("finder-hint"))}
                 value={finder.text.clone()}
