@@ -1,7 +1,9 @@
 //! Tests of the symptom finder (*My test fails*) that need its worker and the replay worker.
 
 use anyhow::{Result, ensure};
-use tests::harness::{Hosting, by, run_parallel};
+use tests::harness::{Hosting, by, resize_window, run_parallel};
+
+use crate::rows::{press, search_for};
 
 #[tokio::test]
 async fn bug_quiz_accepts_only_correct_cause() -> Result<()> {
@@ -34,6 +36,26 @@ async fn finder_loads_after_a_failed_download() -> Result<()> {
         page.paste(&by("finder-text"), "lastIndex 12 < appliedIndex 40").await?;
         page.find(&by("finder-found")).await?;
         ensure!(!page.is_visible(&by("download-problem")).await?, "the error is still shown");
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
+async fn search_hit_inside_a_cause_is_scrolled_into_view() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
+        resize_window(&page, (390, 664)).await?;
+        press(&page, "/").await?;
+        search_for(&page, "newPeer.MaybeCampaign(true)").await?;
+        page.click(&by("search-hit").with("hit", "no-region")).await?;
+        page.find(&by("finder-details").with("cause", "split-leaves-hole")).await?;
+        let is_in_view = "
+            const fix = document.querySelector('[data-testid=finder-details] p');
+            const { left, top, bottom } = fix.getBoundingClientRect();
+            return [top + 2, bottom - 2].every(
+                (y) => fix.contains(document.elementFromPoint(left + 2, y)));";
+        ensure!(page.eval::<bool>(is_in_view, &[]).await?, "the fix is out of view");
         Ok(())
     })
     .await

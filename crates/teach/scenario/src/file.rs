@@ -109,6 +109,10 @@ impl schemars::JsonSchema for Line {
 pub struct LessonStep {
     /// The text shown to the reader.
     pub text: Text,
+    /// Names and terms in any language for which the search leads to this step, separated by
+    /// whitespace. Only the built-in lessons are searched.
+    #[serde(default)]
+    pub keywords: String,
     /// If set, the cluster is recreated with these additional setting overrides at the start of the
     /// step, and the scenario's `before` script runs again.
     #[serde(default, deserialize_with = "deserialize_restart")]

@@ -59,12 +59,13 @@ impl LessonFile {
     pub fn passages(&self) -> Vec<Passage> {
         let passage = |step, kind, text: &Text| {
             let text = Text { en: text.en.replace('`', ""), zh: text.zh.replace('`', "") };
-            Passage { step, kind, text }
+            Passage { step, kind, text, keywords: String::new() }
         };
         let mut passages = Vec::new();
         let mut answers = Vec::new();
         for (index, step) in self.steps().iter().enumerate() {
-            passages.push(passage(index, PassageKind::Text, &step.text));
+            let keywords = step.keywords.clone();
+            passages.push(Passage { keywords, ..passage(index, PassageKind::Text, &step.text) });
             for answer in &step.answers {
                 let en = format!("{} → {}", answer.text.en, answer.feedback.en);
                 let zh = format!("{} → {}", answer.text.zh, answer.feedback.zh);

@@ -131,6 +131,8 @@ pub struct Passage {
     pub step: usize,
     pub kind: PassageKind,
     pub text: Text,
+    /// The names and terms that the text explains, separated by whitespace.
+    pub keywords: String,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]

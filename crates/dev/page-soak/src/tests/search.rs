@@ -33,8 +33,8 @@ fn open_search() -> Browser {
 
 fn hits(browser: &mut Browser, lang: Lang, query: &str) -> Vec<Hit> {
     browser.send(SearchMsg::Type(query.to_owned()));
-    let texts = TextHits::new(&browser.page, locale(lang), locale(lang.pick(Lang::Zh, Lang::En)));
-    search(&browser.page, locale(lang), &texts)
+    let other = locale(lang.pick(Lang::Zh, Lang::En));
+    search(&browser.page, locale(lang), other, &TextHits::new(&browser.page, locale(lang), other))
 }
 
 fn open_hit(browser: &mut Browser, query: &str, id: &str) {
@@ -236,5 +236,85 @@ fn lessons_come_first_unless_the_query_is_a_test_or_an_error() {
         (Lang::Zh, "request timeout", key!("finder-title")),
     ] {
         assert_eq!(hits(&mut open_search(), lang, query)[0].group, group, "{query}");
+    }
+}
+
+/// Whether `hit` is one of `useful`, or is a note or a symptom that quotes the name in `term`.
+fn is_useful(browser: &Browser, hit: &Hit, term: &str, useful: &[&str]) -> bool {
+    let name = term.split('(').next().and_then(|path| path.rsplit('.').next()).unwrap_or(term);
+    let is_quoted = [&hit.title, &hit.excerpt].iter().any(|text| text.contains(name));
+    if hit.group == key!("finder-title") {
+        let mut found = browser.page.finder.answer.iter().flat_map(|answer| &answer.found);
+        let Some(symptom) = found.find(|symptom| symptom.id == hit.id) else {
+            return false;
+        };
+        return is_quoted || symptom.causes.iter().any(|cause| useful.contains(&&*cause.id));
+    }
+    useful.contains(&&*hit.id) || (hit.group == key!("steps-title") && is_quoted)
+}
+
+#[test]
+fn terms_of_the_labs_find_a_useful_first_result() {
+    let file = include_str!("../../../../../tests/fixtures/search-terms.txt");
+    let mut browser = open_search();
+    let mut failures = Vec::new();
+    for paragraph in file.split("\n\n").filter(|paragraph| !paragraph.starts_with('#')) {
+        let (useful, terms) = paragraph.split_once('\n').expect("IDs, and then terms");
+        let useful: Vec<&str> = useful.split(' ').collect();
+        for term in terms.lines().flat_map(|line| line.split(", ")) {
+            for lang in Lang::ALL {
+                let first = hits(&mut browser, lang, term).into_iter().next();
+                if !first.as_ref().is_some_and(|hit| is_useful(&browser, hit, term, &useful)) {
+                    failures.push(format!("{lang:?}: {term}: {:?}", first.map(|hit| hit.id)));
+                }
+            }
+        }
+    }
+    assert!(failures.is_empty(), "{}", failures.join("\n"));
+}
+
+#[test]
+fn spelling_of_a_name_does_not_matter() {
+    let mut browser = open_search();
+    for query in [
+        "condinstallsnapshot",
+        "`rf.CondInstallSnapshot()`",
+        "kv.rf.CondInstallSnapshot(term, index, data)",
+        "cond install snapshot",
+        "CondInst",
+        "callCondInstallSnapshot",
+    ] {
+        assert_eq!(hits(&mut browser, Lang::En, query)[0].id, "lesson-inside-snapshot", "{query}");
+    }
+}
+
+#[test]
+fn plain_word_finds_the_command_before_the_name() {
+    let mut browser = open_search();
+    assert_eq!(hits(&mut browser, Lang::En, "kill")[0].id, "crash");
+    assert_eq!(hits(&mut browser, Lang::En, "Kill()")[0].group, key!("finder-title"));
+}
+
+#[test]
+fn keyword_opens_the_step_that_explains_it() {
+    let mut browser = open_search();
+    open_hit(&mut browser, "幂等", "lesson-client-retries");
+    let view = browser.page.lessons.open.as_ref().expect("the lesson is open");
+    assert!(view.text.en.contains("skipped it"), "{view:?}");
+}
+
+#[test]
+fn hit_inside_a_cause_opens_its_fix() {
+    for (query, cause) in [
+        ("HeartbeatScheduler", "new-half-not-reported"),
+        ("d.ctx.storeMeta", "range-not-claimed"),
+        ("键范围表", "range-not-claimed"),
+    ] {
+        let mut browser = open_search();
+        let mut found = hits(&mut browser, Lang::En, query).into_iter();
+        let hit = found.find(|hit| hit.group == key!("finder-title")).expect("a symptom");
+        open_hit(&mut browser, query, &hit.id);
+        let opened = browser.page.finder.expanded_cause().map(|cause| cause.id.as_str());
+        assert_eq!(opened, Some(cause), "{query}");
     }
 }

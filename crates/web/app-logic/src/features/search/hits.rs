@@ -18,6 +18,7 @@ const MAX_COMMANDS: usize = 7;
 const MAX_TESTS: usize = 6;
 const MAX_SYMPTOMS: usize = 4;
 const MAX_NOTES: usize = 3;
+const MAX_RELATED: usize = 3;
 
 /// A search result.
 #[derive(Debug, Clone, PartialEq)]
@@ -44,37 +45,54 @@ impl Hit {
     }
 }
 
-/// The results for the current query. Without a query, these are the most common commands.
+/// The results for the current query. Without a query, these are the most common commands. `other`
+/// has the texts in the language that is not displayed.
 #[must_use]
-pub fn search(page: &Page, locale: &Locale, texts: &TextHits) -> Vec<Hit> {
-    let query = Query { page, locale, text: page.search.text.trim() };
+pub fn search(page: &Page, locale: &Locale, other: &Locale, texts: &TextHits) -> Vec<Hit> {
+    let query = Query { page, locale, other, text: page.search.subject() };
     if query.text.is_empty() {
         return query.rank(query.suggested_commands());
     }
     // Scenarios and course tests open another run, which an embed cannot do.
     let can_open_runs = !page.session.setup.embed;
     let (named, described): (Vec<_>, Vec<_>) =
-        query.scenarios().filter(|_| can_open_runs).partition(|hit| query.matches(&hit.title));
+        query.scenarios().filter(|_| can_open_runs).partition(|hit| query.names_scenario(hit));
     let (settings, mut hits): (Vec<_>, Vec<_>) =
         texts.titles.iter().cloned().partition(|hit| hit.group == key!("settings-title"));
     hits.extend(query.rank(query.all_commands()).into_iter().take(MAX_COMMANDS));
     hits.extend(named.into_iter().map(|hit| Hit { excerpt: String::new(), ..hit }));
+
+    let words = Words::new(query.text);
+    let mut explanations = texts.explanations.clone();
+    let mut symptoms = query.symptoms(&words);
+    if query.first_symptom().is_some_and(Found::has_keyword) {
+        explanations.append(&mut symptoms);
+    }
+    // "kill" asks for a command, and `rf.Kill()` for an explanation.
+    let position = if page.search.is_code() { 0 } else { hits.len() };
+    hits.splice(position..position, explanations);
+
     hits.extend(query.step_notes().take(MAX_NOTES));
     hits.extend(settings);
     hits.extend(texts.mentions.iter().cloned());
-    let words = Words::new(query.text);
     let described = described.into_iter().filter(|hit| words.are_in(&[&hit.excerpt]));
     hits.extend(described.map(|hit| Hit { group: key!("search-in-text"), ..hit }));
 
     let tests = query.course_tests().filter(|_| can_open_runs).take(MAX_TESTS);
-    let position = if query.is_test_or_error() { 0 } else { hits.len() };
-    hits.splice(position..position, tests.chain(query.symptoms(&words)));
+    let is_first = query.is_test_or_error() && texts.explanations.is_empty();
+    let position = if is_first { 0 } else { hits.len() };
+    hits.splice(position..position, tests.chain(symptoms));
+    if hits.is_empty() {
+        hits.extend(texts.related.iter().take(MAX_RELATED).cloned());
+    }
     hits
 }
 
 struct Query<'a> {
     page: &'a Page,
     locale: &'a Locale,
+    other: &'a Locale,
+    /// The query, or its last name if it is Go code.
     text: &'a str,
 }
 
@@ -83,26 +101,34 @@ impl Query<'_> {
         match_score(self.text, text).is_some()
     }
 
+    /// The whole query, with any qualifiers and arguments.
+    fn typed(&self) -> &str {
+        self.page.search.text.trim()
+    }
+
     /// The finder's answer, unless it is for an earlier query.
     fn answer(&self) -> Option<&Answer> {
         let finder = &self.page.finder;
-        finder.answer.as_deref().filter(|_| finder.text.trim() == self.text)
+        finder.answer.as_deref().filter(|_| finder.text.trim() == self.typed())
+    }
+
+    fn first_symptom(&self) -> Option<&Found> {
+        self.answer()?.found.first()
     }
 
     /// Whether the query looks like the name of a test, or like a line of its output.
     fn is_test_or_error(&self) -> bool {
         self.text.to_ascii_lowercase().starts_with("test")
             || is_test_output(self.text)
-            || self.answer().is_some_and(|answer| {
-                answer.outcome == MatchQuality::Match
-                    || answer.found.first().is_some_and(|symptom| self.quotes_line_of(symptom))
-            })
+            || self.answer().is_some_and(|answer| answer.outcome == MatchQuality::Match)
+            || self.first_symptom().is_some_and(|symptom| self.quotes_line_of(symptom))
     }
 
-    /// Whether the query is a phrase from the symptom's error line. One word is too common.
+    /// Whether the query is a phrase or a call from the symptom's error line. One word is too
+    /// common.
     fn quotes_line_of(&self, symptom: &Found) -> bool {
         let line: String = symptom.line.iter().map(|piece| piece.text.as_str()).collect();
-        self.text.contains(' ') && line.contains(self.text)
+        self.typed().contains([' ', '(']) && line.contains(self.typed())
     }
 
     fn suggested_commands(&self) -> Vec<Command> {
@@ -127,7 +153,8 @@ impl Query<'_> {
     fn rank(&self, mut commands: Vec<Command>) -> Vec<Hit> {
         let score = |command: Command| {
             let view = command.view(self.page);
-            let score = command_score(self.locale, self.text, &view, &target_name(command))?;
+            let score =
+                command_score([self.locale, self.other], self.text, &view, &target_name(command))?;
             Some((view.availability.is_err(), score))
         };
         commands.retain(|command| score(*command).is_some());
@@ -173,6 +200,11 @@ impl Query<'_> {
             msg: Some(PlayerMsg::Open(OtherRun::BuiltIn(id.to_owned())).into()),
             ..Hit::in_group(key!("learn-figures"))
         })
+    }
+
+    /// Whether the scenario's title matches in either language. Its ID is the title's key.
+    fn names_scenario(&self, scenario: &Hit) -> bool {
+        self.matches(&scenario.title) || self.matches(&self.other.lookup(&scenario.id))
     }
 
     /// The notes of *Step by step* that use the identifier in the query.
@@ -237,21 +269,19 @@ impl Query<'_> {
             _ => vec![Hit {
                 id: "lookup".to_owned(),
                 title: self.locale.t(key!("search-lookup")),
-                msg: Some(SearchMsg::Lookup(self.text.to_owned()).into()),
+                msg: Some(SearchMsg::Lookup(self.typed().to_owned()).into()),
                 ..template
             }],
         }
     }
 }
 
-/// The text of a cause that has the words, if the symptom's own description lacks them.
+/// The text of the matching cause that has the words, or else its title.
 fn matching_cause(symptom: &Found, words: &Words) -> Option<String> {
-    if words.are_in(&[&symptom.meaning]) {
-        return None;
-    }
-    let causes = symptom.causes.iter();
-    let mut texts = causes.flat_map(|cause| [&cause.title, &cause.sign, &cause.check, &cause.fix]);
-    texts.find(|text| words.are_in(&[text])).map(|text| text.replace('`', ""))
+    let cause = symptom.causes.get(symptom.matched_cause?.position)?;
+    let texts = [&cause.title, &cause.sign, &cause.check, &cause.fix];
+    let text = texts.into_iter().find(|text| words.are_in(&[text])).unwrap_or(&cause.title);
+    Some(text.replace('`', ""))
 }
 
 fn target_name(command: Command) -> String {
@@ -272,8 +302,8 @@ mod tests {
 
     fn search_for(model: &mut Model, query: &str) -> Vec<Hit> {
         query.clone_into(&mut model.search.text);
-        let english = locale(Lang::En);
-        search(model, &english, &TextHits::new(model, &english, &locale(Lang::Zh)))
+        let (english, chinese) = (locale(Lang::En), locale(Lang::Zh));
+        search(model, &english, &chinese, &TextHits::new(model, &english, &chinese))
     }
 
     #[test]

@@ -1,9 +1,12 @@
 //! The search over commands, scenarios, lessons, the glossary, settings and symptoms.
 
 mod hits;
+mod keywords;
 mod texts;
 pub(crate) mod update;
 mod words;
+
+use protocol::lesson::identifiers;
 
 pub use self::{
     hits::{Hit, search},
@@ -20,6 +23,20 @@ const SYNONYM_PENALTY: usize = 100;
 pub struct Search {
     /// The text that the user typed.
     pub text: String,
+}
+
+impl Search {
+    /// What to look for in texts: the query, or its last name if it is Go code.
+    #[must_use]
+    pub fn subject(&self) -> &str {
+        symptoms::bare_name(self.text.trim())
+    }
+
+    /// Whether the query is written like code, as `votedFor` and `Start()` are, and "start" is not.
+    fn is_code(&self) -> bool {
+        let text = self.text.trim();
+        self.subject() != text || identifiers(text).next() == Some(text)
+    }
 }
 
 /// Longer input is cut off, because every keystroke searches all texts.
@@ -52,12 +69,24 @@ fn match_score(query: &str, text: &str) -> Option<usize> {
     })
 }
 
-/// Like [`match_score`], for a command's label, id and synonyms, and the name of its `target`.
-fn command_score(locale: &Locale, query: &str, view: &CommandView, target: &str) -> Option<usize> {
+/// The other words for a command or a glossary term, in both languages.
+fn synonyms(locales: [&Locale; 2], id: &str) -> String {
+    locales.map(|locale| locale.attribute("search-synonyms", id).unwrap_or_default()).join(" ")
+}
+
+/// Like [`match_score`], for a command's label, id and synonyms, and the name of its `target`. The
+/// label in the `other` language counts as a synonym.
+fn command_score(
+    [locale, other]: [&Locale; 2],
+    query: &str,
+    view: &CommandView,
+    target: &str,
+) -> Option<usize> {
     let name = format!("{} {target} {}", locale.t(view.label), view.id);
     match_score(query, &name).or_else(|| {
-        let synonyms = locale.attribute("search-synonyms", view.id)?;
-        Some(match_score(query, &format!("{name} {synonyms}"))? + SYNONYM_PENALTY)
+        let synonyms = synonyms([locale, other], view.id);
+        let all = format!("{name} {} {synonyms}", other.t(view.label));
+        Some(match_score(query, &all)? + SYNONYM_PENALTY)
     })
 }
 
@@ -74,10 +103,11 @@ mod tests {
 
     fn best_command(lang: Lang, query: &str) -> Option<&'static str> {
         let (model, locale) = (open_page(frame(1_000)), locale(lang));
+        let other = crate::text::locale(lang.pick(Lang::Zh, Lang::En));
         let commands = all_commands(&[StoreId::new(2)]).into_iter();
         let scores = commands.filter_map(|command| {
             let view = command.view(&model);
-            Some((command_score(&locale, query, &view, "")?, view.id))
+            Some((command_score([&locale, &other], query, &view, "")?, view.id))
         });
         scores.min_by_key(|(score, _)| *score).map(|(_, id)| id)
     }
@@ -107,7 +137,7 @@ mod tests {
     }
 
     #[test]
-    fn chinese_synonyms_find_commands() {
+    fn chinese_synonyms_work_in_both_languages() {
         for (query, id) in [
             ("崩溃", "crash"),
             ("脑裂", "partition"),
@@ -115,7 +145,9 @@ mod tests {
             ("分片", "split"),
             ("配置变更", "membership"),
         ] {
-            assert_eq!(best_command(Lang::Zh, query), Some(id), "{query}");
+            for lang in [Lang::En, Lang::Zh] {
+                assert_eq!(best_command(lang, query), Some(id), "{lang:?}: {query}");
+            }
         }
     }
 

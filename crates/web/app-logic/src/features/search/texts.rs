@@ -9,13 +9,16 @@ use types::{
     settings::{SettingSpec, TABLE},
 };
 
-use super::{Hit, Words};
+use super::{
+    Hit, Words,
+    keywords::{Fit, best_keyword},
+    synonyms,
+};
 use crate::{
     Msg, Page, commands,
     features::{
         glossary::{self, Explanation},
         settings::{SettingsMsg, setting_groups::WITHOUT_FIELD},
-        steps::functions_in_lesson,
     },
     run::url::lesson_position,
     text::{
@@ -27,12 +30,16 @@ use crate::{
 
 /// The results from the lessons, the glossary and the settings. Finding them reads every text, so
 /// keep them until the query changes or the lessons arrive.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, Default, PartialEq)]
 pub struct TextHits {
+    /// Those that have the query as a keyword.
+    pub(super) explanations: Vec<Hit>,
     /// Those whose title matches.
     pub(super) titles: Vec<Hit>,
-    /// The others, best first.
+    /// Those whose text matches, best first.
     pub(super) mentions: Vec<Hit>,
+    /// Those with a keyword that only resembles the query, best first.
+    pub(super) related: Vec<Hit>,
 }
 
 impl TextHits {
@@ -40,15 +47,21 @@ impl TextHits {
     #[must_use]
     pub fn new(page: &Page, locale: &Locale, other: &Locale) -> Self {
         let mut ranked = Vec::new();
-        if super::searches_texts(page.search.text.trim()) {
+        if super::searches_texts(page.search.subject()) {
             let query = TextQuery::new(page, locale, other);
             ranked.extend(query.lessons().chain(query.terms()).chain(query.settings()));
         }
         ranked.sort_by_key(|found| found.rank);
-        let title_count = ranked.partition_point(|found| found.rank == Rank::Title);
-        let mut titles: Vec<Hit> = ranked.into_iter().map(|found| found.hit).collect();
-        let mentions = titles.split_off(title_count);
-        Self { titles, mentions }
+        let mut hits = Self::default();
+        for RankedHit { hit, rank } in ranked {
+            match rank {
+                Rank::Name | Rank::Keyword => hits.explanations.push(hit),
+                Rank::Title(_) => hits.titles.push(hit),
+                Rank::Text { .. } => hits.mentions.push(hit),
+                Rank::Related(_) => hits.related.push(hit),
+            }
+        }
+        hits
     }
 }
 
@@ -61,8 +74,16 @@ struct RankedHit {
 /// Better matches come first.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 enum Rank {
-    Title,
-    Text { language: Language, closeness: Closeness, passages: Reverse<usize> },
+    /// The query is code, and its name is a keyword.
+    Name,
+    Title(Language),
+    Keyword,
+    Text {
+        language: Language,
+        closeness: Closeness,
+        passages: Reverse<usize>,
+    },
+    Related(Fit),
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -97,13 +118,14 @@ struct Match {
 impl Match {
     /// A match that the title does not show goes into a group of its own, with its excerpt.
     fn rank_hit(self, hit: Hit) -> RankedHit {
-        let hit = match self.rank {
-            Rank::Title => hit,
-            Rank::Text { .. } => {
-                Hit { group: key!("search-in-text"), excerpt: self.excerpt, ..hit }
-            }
+        let group = match self.rank {
+            Rank::Title(Language::Displayed) => return RankedHit { hit, rank: self.rank },
+            Rank::Title(Language::Other) => hit.group,
+            Rank::Name | Rank::Keyword => key!("search-explained"),
+            Rank::Text { .. } => key!("search-in-text"),
+            Rank::Related(_) => key!("search-related"),
         };
-        RankedHit { hit, rank: self.rank }
+        RankedHit { hit: Hit { group, excerpt: self.excerpt, ..hit }, rank: self.rank }
     }
 }
 
@@ -117,7 +139,7 @@ struct TextQuery<'a> {
 
 impl<'a> TextQuery<'a> {
     fn new(page: &'a Page, locale: &'a Locale, other: &'a Locale) -> Self {
-        let text = page.search.text.trim();
+        let text = page.search.subject();
         let words = Words::new(text);
         Self { page, locale, other, lowercase: text.to_ascii_lowercase(), words }
     }
@@ -143,11 +165,11 @@ impl<'a> TextQuery<'a> {
         let courses = paths
             .filter(|path| path.lessons.contains(&lesson.id))
             .filter_map(|path| path.course.clone());
-        let mut names: Vec<_> = functions_in_lesson(&lesson.id).map(str::to_owned).collect();
-        names.extend(courses);
+        let mut names: Vec<_> = courses.collect();
         names.dedup();
         names.push(lesson.id.clone());
-        let found = self.find(|locale| Document {
+        let keywords: Vec<_> = passages.iter().map(|passage| passage.keywords.as_str()).collect();
+        let found = self.find(&keywords, |locale| Document {
             title: localize(locale, &lesson.title),
             passages: passages
                 .iter()
@@ -182,7 +204,7 @@ impl<'a> TextQuery<'a> {
     }
 
     fn term(&self, key: &str) -> Option<RankedHit> {
-        let found = self.find(|locale| {
+        let found = self.find(&[&synonyms([self.locale, self.other], key)], |locale| {
             let passages = Explanation::of_term(locale, key).map(|Explanation { text, source }| {
                 // The result leads nowhere else, so it must always have the explanation.
                 source.map_or_else(|| text.clone(), |source| format!("{text} ({source})"))
@@ -203,7 +225,7 @@ impl<'a> TextQuery<'a> {
     }
 
     fn setting(&self, spec: &'static SettingSpec) -> Option<RankedHit> {
-        let found = self.find(|locale| setting_document(locale, spec))?;
+        let found = self.find(&[], |locale| setting_document(locale, spec))?;
         let mut hit = Hit {
             id: format!("setting-{}", spec.name),
             icon: "settings",
@@ -219,14 +241,37 @@ impl<'a> TextQuery<'a> {
         Some(found.rank_hit(hit))
     }
 
-    /// Searches the displayed language, or else the other one.
-    fn find(&self, document: impl Fn(&Locale) -> Document) -> Option<Match> {
-        self.find_in(document(self.locale), Language::Displayed)
-            .or_else(|| self.find_in(document(self.other), Language::Other))
+    /// Searches the keywords of each passage, and the text in both languages.
+    fn find(&self, keywords: &[&str], document: impl Fn(&Locale) -> Document) -> Option<Match> {
+        let displayed = document(self.locale);
+        let by_keyword = self.find_keyword(keywords, &displayed.passages);
+        let in_displayed = self.find_in(displayed, Language::Displayed);
+        let in_other = self.find_in(document(self.other), Language::Other);
+        [by_keyword, in_displayed, in_other].into_iter().flatten().min_by_key(|found| found.rank)
+    }
+
+    fn find_keyword(&self, keywords: &[&str], passages: &[String]) -> Option<Match> {
+        let search = &self.page.search;
+        let matches = keywords.iter().zip(passages).enumerate();
+        let matches = matches.filter_map(|(index, (keywords, text))| {
+            let found = best_keyword(search.subject(), keywords)?;
+            let rank = match found.fit {
+                Fit::Equal if search.is_code() => Rank::Name,
+                Fit::Equal => Rank::Keyword,
+                Fit::Partial { .. } => Rank::Related(found.fit),
+            };
+            // The text may not have the keyword, so the result must say why it is listed.
+            let excerpt = format!("{} · {text}", found.keyword);
+            Some(Match { rank, passage: Some(index), excerpt })
+        });
+        matches.min_by_key(|found| found.rank)
     }
 
     fn find_in(&self, document: Document, language: Language) -> Option<Match> {
         let Document { title, mut passages } = document;
+        if self.words.are_in(&[&title]) {
+            return Some(Match { rank: Rank::Title(language), passage: None, excerpt: title });
+        }
         let matches: Vec<_> = passages
             .iter()
             .enumerate()
@@ -234,17 +279,10 @@ impl<'a> TextQuery<'a> {
             .map(|(index, text)| (self.closeness(text), index))
             .collect();
         let count = Reverse(matches.len());
-        let rank = |closeness| Rank::Text { language, closeness, passages: count };
-        if self.words.are_in(&[&title]) {
-            let rank = match language {
-                Language::Displayed => Rank::Title,
-                Language::Other => rank(Closeness::Verbatim),
-            };
-            return Some(Match { rank, passage: None, excerpt: title });
-        }
         let (closeness, index) = matches.into_iter().min()?;
         let excerpt = passages.swap_remove(index);
-        Some(Match { rank: rank(closeness), passage: Some(index), excerpt })
+        let rank = Rank::Text { language, closeness, passages: count };
+        Some(Match { rank, passage: Some(index), excerpt })
     }
 
     fn closeness(&self, text: &str) -> Closeness {

@@ -32,28 +32,14 @@ pub(super) struct Job {
     pub(super) tinykv: &'static str,
     pub(super) mit: &'static str,
     pub(super) source: &'static str,
-    /// The lesson that shows this job.
-    lesson: &'static str,
-}
-
-impl Job {
-    const fn shown_in(self, lesson: &'static str) -> Self {
-        Self { lesson, ..self }
-    }
-}
-
-/// The courses' names for the jobs that `lesson` shows.
-pub(crate) fn functions_in_lesson(lesson: &str) -> impl Iterator<Item = &'static str> {
-    JOBS.into_iter().filter(move |job| job.lesson == lesson).flat_map(|job| [job.tinykv, job.mit])
 }
 
 const fn job(tinykv: &'static str, mit: &'static str, source: &'static str) -> Job {
-    Job { tinykv, mit, source, lesson: "inside-write" }
+    Job { tinykv, mit, source }
 }
 
 const ACCEPT: Job = job("peerMsgHandler.HandleMsg", "rsm.Submit", "raftstore/src/store/mod.rs");
-const ASK_FOR_IDS: Job =
-    job("onPrepareSplitRegion", "", "raftstore/src/peer/admin.rs").shown_in("inside-split");
+const ASK_FOR_IDS: Job = job("onPrepareSplitRegion", "", "raftstore/src/peer/admin.rs");
 const PROPOSE: Job = job("proposeRaftCommand", "Raft.Start", "raftstore/src/peer/propose.rs");
 const APPEND: Job = job("Raft.handleAppendEntries", "AppendEntries", "raft/src/replication.rs");
 const READY: Job = job("HandleRaftReady", "", "raftstore/src/peer/ready.rs");
@@ -65,40 +51,28 @@ const APPLY: Job = job("HandleRaftReady", "StateMachine.DoOp", "raftstore/src/pe
 const FLUSH: Job = job("HandleRaftReady", "", "raftstore/src/store/write.rs");
 const READ: Job = job("", "", "raftstore/src/peer/read.rs");
 const RESPOND: Job = job("Callback.Done", "rsm.Submit", "raftstore/src/peer/apply.rs");
-const CHECK_EPOCH: Job =
-    job("util.CheckRegionEpoch", "", "raftstore/src/apply.rs").shown_in("region-split");
+const CHECK_EPOCH: Job = job("util.CheckRegionEpoch", "", "raftstore/src/apply.rs");
 const GENERATE: Job =
-    job("PeerStorage.Snapshot", "Persister.ReadSnapshot", "raftstore/src/peer/snapshot/send.rs")
-        .shown_in("inside-snapshot");
+    job("PeerStorage.Snapshot", "Persister.ReadSnapshot", "raftstore/src/peer/snapshot/send.rs");
 const TRANSFER: Job =
-    job("snapRunner", "InstallSnapshot", "raftstore/src/peer/snapshot/receive.rs")
-        .shown_in("inside-snapshot");
+    job("snapRunner", "InstallSnapshot", "raftstore/src/peer/snapshot/receive.rs");
 const INSTALL: Job = job(
     "PeerStorage.ApplySnapshot",
     "StateMachine.Restore",
     "raftstore/src/peer/snapshot/install.rs",
-)
-.shown_in("inside-snapshot");
-const COMPACT: Job = job("ScheduleCompactLog", "Raft.Snapshot", "raftstore/src/storage/mod.rs")
-    .shown_in("log-compaction");
-const CHANGE: Job = job("RawNode.ApplyConfChange", "", "raftstore/src/peer/change.rs")
-    .shown_in("single-server-changes");
-const SPLIT: Job =
-    job("HandleRaftReady", "", "raftstore/src/peer/split.rs").shown_in("inside-split");
-const SAVE_REGION: Job =
-    job("meta.WriteRegionState", "", "raftstore/src/storage/mod.rs").shown_in("inside-split");
+);
+const COMPACT: Job = job("ScheduleCompactLog", "Raft.Snapshot", "raftstore/src/storage/mod.rs");
+const CHANGE: Job = job("RawNode.ApplyConfChange", "", "raftstore/src/peer/change.rs");
+const SPLIT: Job = job("HandleRaftReady", "", "raftstore/src/peer/split.rs");
+const SAVE_REGION: Job = job("meta.WriteRegionState", "", "raftstore/src/storage/mod.rs");
 const MERGE: Job = job("", "", "raftstore/src/peer/merge.rs");
-const CREATE: Job =
-    job("createPeer", "", "raftstore/src/store/lifecycle.rs").shown_in("inside-split");
-const REPLICATE: Job =
-    job("maybeCreatePeer", "", "raftstore/src/store/route.rs").shown_in("single-server-changes");
-const DESTROY: Job =
-    job("destroyPeer", "", "raftstore/src/store/lifecycle.rs").shown_in("two-peer-removal");
-const ELECT: Job =
-    job("Raft.becomeLeader", "RequestVote", "raft/src/election.rs").shown_in("leader-election");
-const START: Job = job("Raftstore.loadPeers", "Raft.readPersist", "raftstore/src/boot.rs")
-    .shown_in("persistent-state");
+const CREATE: Job = job("createPeer", "", "raftstore/src/store/lifecycle.rs");
+const REPLICATE: Job = job("maybeCreatePeer", "", "raftstore/src/store/route.rs");
+const DESTROY: Job = job("destroyPeer", "", "raftstore/src/store/lifecycle.rs");
+const ELECT: Job = job("Raft.becomeLeader", "RequestVote", "raft/src/election.rs");
+const START: Job = job("Raftstore.loadPeers", "Raft.readPersist", "raftstore/src/boot.rs");
 
+#[cfg(test)]
 pub(super) const JOBS: [Job; 27] = [
     ACCEPT,
     ASK_FOR_IDS,

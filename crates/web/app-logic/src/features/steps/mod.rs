@@ -22,6 +22,7 @@ use types::id::{RegionId, StoreId};
 
 use crate::run::Session;
 
+pub(crate) use self::text::describe_step;
 pub use self::{
     course::Counterpart,
     crash::{BranchView, CrashView, Outcome},
@@ -30,7 +31,6 @@ pub use self::{
     update::StepsMsg,
     view::StepsView,
 };
-pub(crate) use self::{course::functions_in_lesson, text::describe_step};
 
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Stepper {

@@ -30,6 +30,7 @@ fn Search() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let query = use_selector(|page| page.search.text.clone());
+    let subject = use_selector(|page| AttrValue::from(page.search.subject().to_owned()));
     let other = use_memo(t.lang, |lang| translator(lang.pick(Lang::Zh, Lang::En)));
     let awaits_passages = *use_selector(|page| page.lessons.awaits_passages());
     let shared = use_shared_model();
@@ -38,7 +39,7 @@ fn Search() -> Html {
     });
     let hits = use_selector({
         let t = t.clone();
-        move |page| search(page, &t, &texts)
+        move |page| search(page, &t, &other, &texts)
     });
     let is_waiting = *use_selector(|page| page.finder.is_query_pending()) || awaits_passages;
     let has_query = !query.trim().is_empty();
@@ -105,7 +106,7 @@ fn Search() -> Html {
                     <div class="search__heading" aria-hidden="true">{ title }</div>
                     { for group.iter().map(|&(position, hit)| html! {
                         <SearchResult key={position} hit={hit.clone()} {position}
-                            query={(*query).clone()}
+                            query={&*subject}
                             is_highlighted={highlighted == Some(position)} onactivate={&activate} />
                     }) }
                 </div>
