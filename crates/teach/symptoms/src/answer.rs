@@ -131,6 +131,25 @@ pub struct Found {
     pub ordered_for: String,
     /// All possible causes. Those that fit the failed test come first.
     pub causes: Vec<Cause>,
+    /// The cause through which a search by keywords has found the symptom, if any.
+    pub matched_cause: Option<CauseMatch>,
+}
+
+impl Found {
+    /// Whether the query is a keyword of one of the causes.
+    #[must_use]
+    pub fn has_keyword(&self) -> bool {
+        self.matched_cause.is_some_and(|matched| matched.is_keyword)
+    }
+}
+
+/// A cause that matches a search by keywords.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CauseMatch {
+    /// The position in [`Found::causes`].
+    pub position: usize,
+    /// Whether the query is one of the cause's keywords, as opposed to words from its text.
+    pub is_keyword: bool,
 }
 
 /// A segment of an error line.
@@ -153,10 +172,8 @@ pub struct Cause {
     pub sign: String,
     /// How to confirm or rule out this cause.
     pub check: String,
-    /// A description of the fix.
+    /// What must hold, where and why. It is never code, because the labs are graded.
     pub fix: String,
-    /// The fix as code. May be empty.
-    pub code: Vec<CodeLine>,
     /// The name of the injected bug that simulates this mistake. May be empty. The cause has a demo
     /// if `www/scenarios/bugs` has a file with this name.
     pub bug: String,
@@ -164,14 +181,4 @@ pub struct Cause {
     pub lesson: String,
     /// The id of a related scenario. May be empty.
     pub scenario: String,
-}
-
-/// A line of code.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct CodeLine {
-    /// The diff marker: `+` for an added line, `-` for a removed line, or a space for a context
-    /// line.
-    pub mark: char,
-    /// The text of the line, without the diff marker.
-    pub text: String,
 }

@@ -31,12 +31,13 @@ pub(super) fn CauseItem(
     let t = use_translation();
     let dispatch = use_dispatch();
     let is_expanded = *use_selector(|page| page.finder.cause) == Some(*position);
+    let is_match = *use_selector(|page| page.finder.matched_cause()) == Some(*position);
     let is_ruled_out = use_selector(|page| page.finder.ruled_out.clone()).contains(&cause.id);
     let id = cause.id.clone();
     let rule_out =
         dispatch.callback(move |event: Event| FinderMsg::RuleOut(id.clone(), is_checked(&event)));
     html! {
-        <li class="cause">
+        <li class={classes!("cause", is_match.then_some("cause--match"))}>
             <label class={classes!("cause__title",
                 is_ruled_out.then_some("cause__title--ruled-out"))}>
                 <input type="checkbox" data-testid="finder-rule-out" data-cause={cause.id.clone()}
@@ -76,25 +77,10 @@ struct CauseProps {
 
 #[function_component]
 fn Fix(CauseProps { cause }: &CauseProps) -> Html {
-    let t = use_translation();
     let is_embed = *use_selector(|page| page.session.setup.embed);
-    let code = cause.code.iter().map(|line| {
-        let text = format!("{}\n", line.text);
-        match line.mark {
-            '+' => html! { <ins class="cause__added">{ text }</ins> },
-            '-' => html! { <del class="cause__removed">{ text }</del> },
-            _ => html! { { text } },
-        }
-    });
     html! {
         <div class="cause__fix" data-testid="finder-details" data-cause={cause.id.clone()}>
             <p><RichText text={cause.fix.clone()} /></p>
-            if !cause.code.is_empty() {
-                <pre class="cause__code" tabindex="0" role="group"
-                    aria-label={t.t(key!("finder-code"))}>
-                    <code>{ for code }</code>
-                </pre>
-            }
             // An embed has no room for a demo.
             if !is_embed {
                 <DemoButtons {cause} />
