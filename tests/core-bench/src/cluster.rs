@@ -78,12 +78,7 @@ impl<C: Core> Cluster<C> {
                 }
                 self.uncompacted += batch;
             }
-            Work::Tick => {
-                for index in 0..self.peers.len() {
-                    self.peers[index].tick();
-                    self.schedule_peer(index);
-                }
-            }
+            Work::Tick => self.tick_all(),
         }
         self.run_until_idle();
         if self.uncompacted >= COMPACTION_INTERVAL {
@@ -91,6 +86,13 @@ impl<C: Core> Cluster<C> {
             for peer in &mut self.peers {
                 peer.compact(RETAINED_ENTRIES);
             }
+        }
+    }
+
+    fn tick_all(&mut self) {
+        for index in 0..self.peers.len() {
+            self.peers[index].tick();
+            self.schedule_peer(index);
         }
     }
 
@@ -116,13 +118,16 @@ impl<C: Core> Cluster<C> {
         self.out = out;
     }
 
+    /// Ticks once more, so that a heartbeat carries the last commit index to raft-rs's followers.
     /// Returns the total number of applied commands, counted once per group, and their hash.
     ///
     /// # Panics
     ///
     /// Panics if two peers of a group applied different commands.
     #[must_use]
-    pub fn applied(&self) -> Applied {
+    pub fn finish(mut self) -> Applied {
+        self.tick_all();
+        self.run_until_idle();
         let mut total = Applied::default();
         for group in self.applied.chunks(self.case.voters) {
             let first = group[0];

@@ -10,7 +10,7 @@
 //! - in-memory storage, which is written before any dependent message is sent;
 //! - the compaction schedule and the hash of applied entries.
 //!
-//! Both receive the same commands, so they must end with the same hash.
+//! Both receive the same commands, so they must end with the same hash after a final tick.
 //!
 //! raft-rs runs in the fastest setup that we found ([`raft_rs`]).
 //!

@@ -82,7 +82,7 @@ fn measure_case<C: Core>(setup: Setup, case: &'static Case, now: fn() -> f64) ->
     }
     let seconds = now() - started;
     let allocations = allocation_count().zip(allocated).map(|(now, then)| now - then);
-    let applied = cluster.applied();
+    let applied = cluster.finish();
     Sample {
         setup,
         operations: (case.passes * case.operations_per_pass()) as u64,
@@ -113,7 +113,7 @@ mod tests {
         for _ in 0..30 {
             cluster.run_pass();
         }
-        cluster.applied()
+        cluster.finish()
     }
 
     #[test]

@@ -6,6 +6,8 @@
 //!   contrast, `propose` generates one per command or, with `batch_append`, scans the pending
 //!   messages for each command.
 //! - The default codec shares an entry's payload between its clones, as our core does.
+//! - `skip_bcast_commit` is set, as in TiKV. A follower then learns the commit index from the next
+//!   append or heartbeat, which halves the messages of a single proposal.
 
 mod disk;
 
@@ -169,6 +171,7 @@ fn new_node(id: u64, storage: LogStorage) -> RawNode<LogStorage> {
         heartbeat_tick: HEARTBEAT_TICKS as usize,
         max_size_per_msg: MAX_APPEND_BYTES,
         max_inflight_msgs: MAX_INFLIGHT_APPENDS,
+        skip_bcast_commit: true,
         ..Config::default()
     };
     let logger = slog::Logger::root(slog::Discard, slog::o!());
