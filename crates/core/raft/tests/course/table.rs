@@ -101,7 +101,9 @@ fn project_2ab_is_documented() {
         "CommitWithHeartbeat" = tinykv_2ab_network::commit_with_heartbeat_catches_up_follower: "",
         "DuelingCandidates" = tinykv_2ab_network::dueling_candidates_both_step_down: "",
         "CandidateConcede" = tinykv_2ab_network::candidate_concede_to_same_term_leader: "",
-        "OldMessages" = tinykv_2ab_network::old_messages_are_ignored: "",
+        "OldMessages" =
+            tinykv_2ab_network::old_messages_are_ignored:
+            "the old append follows entry 2, because one with a gap is rejected as malformed",
         "Proposal" = tinykv_2ab_network::proposal_requires_majority: "",
         "HandleMsgAppend" =
             tinykv_2ab::handle_msg_append_rejects_mismatch
@@ -141,10 +143,12 @@ fn project_2c_is_documented() {
             tinykv_2c::provide_snap_sends_one_snapshot
             tinykv_2c::provide_snap_resumes_appends_after_ack:
             "the host provides the snapshot asynchronously",
-        "RestoreFromSnapMsg" = tinykv_2c::restore_from_snap_msg_sets_leader: "",
+        "RestoreFromSnapMsg" =
+            tinykv_2c::restore_from_snap_msg_sets_leader:
+            "the snapshot has term 1, because one with a higher term than its message is rejected",
         "RestoreFromSnapWithOverlapingPeersMsg" =
-            tinykv_2c::restore_from_snap_with_overlaping_peers_msg_sets_voters:
-            "restores peer 3, because a peer rejects a snapshot that excludes it",
+            tinykv_2c::restore_from_snap_with_overlaping_peers_msg_follows_non_member:
+            "the snapshot has term 1, as in the previous test",
         "SlowNodeRestore" =
             tinykv_2c::slow_node_restore_catches_up_by_snapshot:
             "the host creates the snapshot on request",

@@ -307,10 +307,12 @@ pub(super) fn single_node_candidate_becomes_leader() {
 fn network_with_stale_candidate() -> Network {
     let mut network = Network::new(3);
     network.campaign(1);
+    let roles = [1, 2, 3].map(|id| network.node(id).role());
+    assert_eq!(roles, [Role::Leader, Role::Follower, Role::Follower]);
     network.isolate(3);
     network.campaign(2);
     network.campaign(1);
-    assert_eq!(network.node(1).role(), Role::Leader);
+    assert_eq!([1, 2].map(|id| network.node(id).role()), [Role::Leader, Role::Follower]);
     network.tick_until_election(3);
     network.settle();
     assert_eq!(network.node(3).role(), Role::Candidate);

@@ -79,16 +79,11 @@ pub(super) fn restore_from_snap_msg_sets_leader() {
 }
 
 #[test]
-pub(super) fn restore_from_snap_with_overlaping_peers_msg_sets_voters() {
-    // The TinyKV test restores the snapshot on peer 1, which is not in {2, 3, 4}. Here peer 1 would
-    // reject it (`StepError::NotInSnapshot`), so this test uses peer 3.
-    let mut node = new_node(3, 3, Restored::default());
-    step(&mut node, 2, 2, snapshot_body(position(11, 1), &[2, 3, 4]));
+pub(super) fn restore_from_snap_with_overlaping_peers_msg_follows_non_member() {
+    let mut node = new_node(2, 3, Restored::default());
+    step(&mut node, 1, 2, snapshot_body(position(11, 1), &[2, 3, 4]));
+    assert_eq!(node.leader(), Some(peer(1)));
     assert_eq!(*node.conf_state(), ConfState::from_voters(peers(&[2, 3, 4])));
-    let mut outside = new_node(1, 3, Restored::default());
-    let for_others = message(2, 1, 2, snapshot_body(position(11, 1), &[2, 3, 4]));
-    assert!(outside.step(for_others).is_err());
-    assert_eq!(outside.voters(), peers(&[1, 2, 3]));
 }
 
 #[test]

@@ -22,6 +22,7 @@ fn conf_change_entry(at: u64, term_num: u64, change: &ConfChange) -> Entry {
 #[test]
 pub(super) fn raw_node_propose_and_conf_change_appends_both() {
     let mut node = new_node(1, 1, Restored::default());
+    assert!(node.ready().is_none_or(|ready| !ready.must_persist()));
     node.campaign();
     // The peer's own vote counts only once it is persisted. The test does not report the no-op
     // entry as applied.
@@ -159,6 +160,8 @@ pub(super) fn leader_transfer_after_snapshot_succeeds() {
     network.propose(1, "some data");
     network.compact(1);
     network.heal();
+    let lagging = network.node(1).progress().find(|follower| follower.id() == peer(3));
+    assert_eq!(lagging.expect("peer 3 should be a follower").matched(), index(1));
     network.transfer_leader(1, 3);
     // Earlier appends to peer 3 were lost. Its heartbeat response makes the leader probe it.
     network.inject_message(3, 1, 1, heartbeat_response(1, 1, 0));

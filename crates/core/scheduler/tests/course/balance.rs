@@ -166,7 +166,10 @@ pub(crate) fn replicas5(variant: Variant) {
 pub(crate) fn replace_pending_region(variant: Variant) {
     let mut mock = MockCluster::new(variant, 3, &[160, 70, 150, 100]);
     mock.put_region(1, &[1, 2, 3], None);
-    mock.put_region(2, &[2, 1, 3], None);
+    mock.put_region(2, &[1, 2, 3], None);
     mock.put_region(3, &[2, 1, 3], Some(1));
+    assert_eq!(mock.run_balancer(), Some((3, 1, 4)));
+    // The original ends here, but region 3 would also win as the only follower on store 1.
+    mock.put_region(2, &[2, 1, 3], None);
     assert_eq!(mock.run_balancer(), Some((3, 1, 4)));
 }

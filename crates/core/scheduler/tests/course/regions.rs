@@ -194,14 +194,15 @@ pub(crate) fn region_remove_peers(variant: Variant) {
 }
 
 pub(crate) fn region_add_back_peers(variant: Variant) {
-    let originals = three_regions();
-    let (mut cluster, mut regions) =
-        assert_each_accepted(variant, |info| info.region.peers.truncate(1));
-    let original = |id: RegionId| originals.iter().find(|info| info.id() == id);
-    change_and_report_regions(variant, &mut cluster, &mut regions, |info| {
-        info.region.peers = original(info.id()).expect("region should exist").region.peers.clone();
-    });
-    assert_eq!(regions, originals);
+    let (mut cluster, mut regions) = cluster_with_regions(variant);
+    for at in 0..regions.len() {
+        let all = regions[at].region.peers.clone();
+        for peers in [&all[..1], &all] {
+            regions[at].region.peers = peers.to_vec();
+            assert_eq!(variant.report_region(&mut cluster, &regions[at]), Ok(()));
+            assert_cluster_matches(&cluster, &regions);
+        }
+    }
     assert!(cluster.stores().iter().all(|store| store.status.regions == 3));
 }
 
@@ -346,8 +347,10 @@ fn report_and_check_regions(variant: Variant, cluster: &mut Cluster, regions: &[
         let found = |key: &[u8]| cluster.map().find(key).map(RegionInfo::id);
         assert_eq!(cluster.map().get(region.id).map(|info| &info.region), Some(region));
         assert_eq!(found(&region.start), Some(region.id));
-        if !region.end.is_empty() {
-            assert_ne!(found(&region.end), Some(region.id));
+        if let Some(&end) = region.end.first() {
+            assert_eq!(found(&[end - 1]), Some(region.id));
+            assert_ne!(found(&[end]), Some(region.id));
+            assert_ne!(found(&[end + 1]), Some(region.id));
         }
     };
     for (at, region) in regions.iter().enumerate() {
@@ -375,12 +378,12 @@ pub(crate) fn region_split_and_merge(variant: Variant) {
         report_and_check_regions(variant, &mut cluster, &regions);
     }
     assert_eq!(regions.len(), 1);
-    for round in 0..14 {
-        let transform = if round % 2 == 0 { split_regions } else { merge_regions };
+    for round in 1..=14 {
+        let transform = if round % 3 == 0 { merge_regions } else { split_regions };
         regions = transform(&regions, &mut next);
         report_and_check_regions(variant, &mut cluster, &regions);
     }
-    assert_eq!(regions.len(), 1);
+    assert_eq!(regions.len(), 64);
 }
 
 pub(crate) fn concurrent_handle_region(variant: Variant) {

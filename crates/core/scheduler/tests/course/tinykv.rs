@@ -107,7 +107,7 @@ rows! {
         "one of five replicas moves",
         fails_with: ["replicas go to fuller stores"];
     replace_pending_region_3c = "ReplacePendingRegion3C", balance::replace_pending_region:
-        "the region with a pending peer moves",
+        "the region with a pending peer moves; unlike the original, also ahead of another follower",
         fails_with: ["the scheduler ignores pending peers"];
 }
 

@@ -4,7 +4,7 @@ use frames::{
     OperationState,
     action::{ActionOutcome, Misuse},
 };
-use types::{id::StoreId, io::Stop, store::CommandResult};
+use types::{id::StoreId, io::Stop, raft::LogIndex, store::CommandResult};
 
 use super::runner::LogUnit;
 use crate::{ParseError, RunError, SyntaxError};
@@ -47,8 +47,8 @@ pub(super) enum Failure {
     NoAgreement(u64),
     #[error("the log of {store} has {size} {unit}")]
     LogTooLarge { store: StoreId, size: u64, unit: LogUnit },
-    #[error("{0} has a snapshot, although logs have no size limit")]
-    UnexpectedSnapshot(StoreId),
+    #[error("the log of {store} starts after entry {found}, expected {expected}")]
+    UnexpectedCompaction { store: StoreId, found: LogIndex, expected: LogIndex },
     #[error("the state of {store} has {bytes} bytes")]
     StateTooLarge { store: StoreId, bytes: u64 },
     #[error("got {count}, expected at most {max}")]

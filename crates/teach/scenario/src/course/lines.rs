@@ -5,6 +5,7 @@ use cluster::UI_CLIENT;
 use frames::OperationState;
 use types::{
     id::{ClientId, StoreId},
+    raft::LogIndex,
     store::{Command, CommandResult},
     verdict::HistoryVerdict,
 };
@@ -117,15 +118,13 @@ impl Runner {
             [store, "has", key, "=", value] => {
                 let store = parse_store(store)?;
                 self.wait_until(line, DATA_TIMEOUT_MS, |runner| {
-                    Ok(runner
-                        .value_on_store(store, key.as_bytes())
-                        .is_some_and(|found| found == value))
+                    Ok(runner.has_value(store, key, Some(value)))
                 })
             }
             [store, "lacks", key] => {
                 let store = parse_store(store)?;
                 self.wait_until(line, DATA_TIMEOUT_MS, |runner| {
-                    Ok(runner.lacks_key(store, key.as_bytes()))
+                    Ok(runner.has_value(store, key, None))
                 })
             }
             ["logs", "<=", max, "entries"] => {
@@ -133,6 +132,9 @@ impl Runner {
             }
             ["logs", "<=", max, "bytes"] => {
                 self.check_log_sizes(parse_number(max)?, LogUnit::Bytes)
+            }
+            ["logs", "start", "after", index] => {
+                self.check_logs_start_after(LogIndex::new(parse_number(index)?))
             }
             ["snapshots", "only", "if", "enabled"] => self.check_snapshots_enabled(),
             ["states", "<=", max, "bytes"] => self.check_state_sizes(parse_number(max)?),

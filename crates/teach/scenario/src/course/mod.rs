@@ -4,6 +4,7 @@
 //! `tests/course-tests.md` for the script syntax.
 
 mod clients;
+mod disks;
 mod failure;
 mod faults;
 mod file;

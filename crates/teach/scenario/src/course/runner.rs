@@ -9,7 +9,6 @@ use frames::{
     action::{Action, ActionOutcome},
 };
 use types::{
-    disk::{Row, RowKey, Table},
     id::{ClientId, OperationId, StoreId},
     raft::Preset,
     scheduler::OperatorRequest,
@@ -458,15 +457,6 @@ impl Runner {
         node.map(|store| store.view().peers).unwrap_or_default()
     }
 
-    /// Returns the store's in-memory value for `key`.
-    pub(super) fn value_on_store(&mut self, store: StoreId, key: &[u8]) -> Option<Bytes> {
-        self.peers(store)
-            .into_iter()
-            .flat_map(|peer| peer.data)
-            .find(|(_, held, _)| held == key)
-            .map(|(_, _, value)| value)
-    }
-
     /// Checks that there are two adjacent regions, with `left` in the first and `right` in the
     /// second.
     pub(super) fn check_split(&mut self, left: &str, right: &str) -> LineResult {
@@ -483,65 +473,6 @@ impl Runner {
             return Ok(());
         }
         Err(Failure::NotSplit { left: left.to_owned(), right: right.to_owned() })
-    }
-
-    /// Returns the rows on the store's disk.
-    fn disk_rows(&mut self, store: StoreId) -> Vec<Row> {
-        self.sim().disk(store).map_or_else(Vec::new, |disk| disk.image().rows)
-    }
-
-    /// Returns whether the key `expected` is absent from both the store's memory and its disk.
-    pub(super) fn lacks_key(&mut self, store: StoreId, expected: &[u8]) -> bool {
-        let is_data_row = |key: &RowKey| matches!(key, RowKey::Data { key, .. } if key == expected);
-        let is_on_disk = self.disk_rows(store).iter().any(|row| is_data_row(&row.key));
-        !is_on_disk && self.value_on_store(store, expected).is_none()
-    }
-
-    /// Checks that no log exceeds `max` entries or bytes, depending on `unit`.
-    pub(super) fn check_log_sizes(&mut self, max: u64, unit: LogUnit) -> LineResult {
-        for store in self.stores() {
-            for peer in self.peers(store) {
-                let size = match unit {
-                    LogUnit::Entries => peer.applied.since(peer.truncated.index),
-                    LogUnit::Bytes => {
-                        peer.log.iter().map(|stored| stored.entry.data.len() as u64).sum()
-                    }
-                };
-                if size > max {
-                    return Err(Failure::LogTooLarge { store, size, unit });
-                }
-            }
-        }
-        Ok(())
-    }
-
-    /// Checks that no log was compacted, unless logs have a size limit.
-    pub(super) fn check_snapshots_enabled(&mut self) -> LineResult {
-        if self.settings().max_raft_state_bytes > 0 {
-            return Ok(());
-        }
-        for store in self.stores() {
-            if self.peers(store).iter().any(|peer| peer.truncated.index.get() > 0) {
-                return Err(Failure::UnexpectedSnapshot(store));
-            }
-        }
-        Ok(())
-    }
-
-    /// Checks that no store uses more than `max` bytes for data and sessions.
-    pub(super) fn check_state_sizes(&mut self, max: u64) -> LineResult {
-        for store in self.stores() {
-            let bytes: u64 = self
-                .disk_rows(store)
-                .iter()
-                .filter(|row| matches!(row.key.table(), Table::Data | Table::Sessions))
-                .map(|row| row.value.bytes.len() as u64)
-                .sum();
-            if bytes > max {
-                return Err(Failure::StateTooLarge { store, bytes });
-            }
-        }
-        Ok(())
     }
 
     // Changing membership and leadership.

@@ -20,8 +20,8 @@ use types::{
     },
     scheduler::{FromScheduler, OperatorStep, ToScheduler},
     store::{
-        AdminCommand, Command, CommandResult, PeerMessage, PeerMeta, RegionEpoch, ReplyError,
-        StoreMessage, TransferMessage,
+        AdminCommand, ColumnFamily, Command, CommandResult, PeerMessage, PeerMeta, RegionEpoch,
+        ReplyError, StoreMessage, TransferMessage,
     },
     time::StoreTime,
     view::SnapshotState,
@@ -523,18 +523,23 @@ pub(crate) fn split_check() {
 /// The ID of the store that is partitioned until it needs a snapshot.
 const LAGGING_STORE: u64 = 3;
 
-/// Builds a cluster in which a reconnected store needs a snapshot of `keys` keys.
+/// Builds a cluster in which a reconnected store needs a snapshot of `keys` keys in each
+/// column family.
 fn cluster_needing_snapshot(keys: u64) -> TestEnv {
     let options =
         StoreOptions { log_gc_entries: 10, snapshot_chunk_bytes: 100, ..config(1, 1, 1).options };
     let mut env = TestEnv::with_options(3, 3, options);
     env.isolated.insert(StoreId::new(LAGGING_STORE));
-    for nth in 0..30 {
-        env.write(R1, &format!("k{nth:02}"), "a value of some bytes");
-    }
-    for nth in keys..30 {
-        let deleted = env.call_region(R1, Command::delete(to_bytes(&format!("k{nth:02}"))));
-        assert_eq!(deleted, Ok(CommandResult::Delete));
+    for cf in ColumnFamily::ALL {
+        let key = |nth| to_bytes(&format!("k{nth:02}"));
+        for nth in 0..10 {
+            let put = Command::Put { cf, key: key(nth), value: to_bytes("a value of some bytes") };
+            assert_eq!(env.call_region(R1, put), Ok(CommandResult::Put));
+        }
+        for nth in keys..10 {
+            let delete = Command::Delete { cf, key: key(nth) };
+            assert_eq!(env.call_region(R1, delete), Ok(CommandResult::Delete));
+        }
     }
     env.run_ms(500);
     env.isolated.clear();
@@ -558,7 +563,7 @@ fn allow_only_first_two_chunks(message: &StoreMessage) -> bool {
 
 #[test]
 pub(crate) fn snap_gen_meta() {
-    let mut env = cluster_needing_snapshot(30);
+    let mut env = cluster_needing_snapshot(10);
     let sent = env.record_messages(allow_only_first_two_chunks);
     env.run_ms(1_000);
     // The first row records the snapshot's chunk count and last entry.
@@ -582,7 +587,7 @@ pub(crate) fn snap_gen_meta() {
 
 #[test]
 pub(crate) fn snap_display_path() {
-    let mut env = cluster_needing_snapshot(30);
+    let mut env = cluster_needing_snapshot(10);
     env.record_messages(allow_only_first_two_chunks);
     env.run_ms(1_000);
     let parts = env.row_keys(LAGGING_STORE, Table::Snapshots);
@@ -596,7 +601,7 @@ pub(crate) fn snap_display_path() {
 
 #[test]
 pub(crate) fn snap_file() {
-    for keys in [30, 0] {
+    for keys in [10, 0] {
         let mut env = cluster_needing_snapshot(keys);
         let sent = env.record_messages(|_| true);
         env.run_ms(3_000);
@@ -608,10 +613,10 @@ pub(crate) fn snap_file() {
         assert!(headers > 0, "no snapshot was sent");
         let leader = env.wait_for_leader_of(R1);
         let data = env.node(leader).view().data;
-        assert_eq!(data.len() as u64, keys);
+        assert_eq!(data.len() as u64, 3 * keys);
         assert_eq!(env.node(LAGGING_STORE).view().data, data);
         assert_eq!(env.row_keys(LAGGING_STORE, Table::Snapshots), []);
-        assert_eq!(env.row_keys(LAGGING_STORE, Table::Data).len() as u64, keys);
+        assert_eq!(env.row_keys(LAGGING_STORE, Table::Data).len() as u64, 3 * keys);
         env.restart(LAGGING_STORE);
         assert_eq!(env.node(LAGGING_STORE).view().data, data);
         env.assert_consistent();
