@@ -436,7 +436,7 @@ impl Peer {
                 .raft
                 .progress()
                 .find(|follower| follower.id() == *id)
-                .is_some_and(|follower| sent_from_log.contains(&follower.matched()));
+                .is_some_and(|follower| sent_from_log.contains(&expected_last_index(follower)));
             is_behind && !has_timed_out(*last_contact, RETENTION_ELECTION_TIMEOUTS, ctx)
         });
     }
@@ -445,19 +445,28 @@ impl Peer {
     /// snapshot or have just installed one. Returns `None` if no entries are needed.
     pub(in crate::peer) fn log_retention_index(&self) -> Option<LogIndex> {
         let Sending { cached, generation, catching_up, .. } = &self.sending;
-        let matched = self
+        let followers = self
             .raft
             .progress()
             .filter(|follower| catching_up.contains_key(&follower.id()))
-            .map(Progress::matched);
+            .map(expected_last_index);
         let generating = generation.as_ref().map(|generation| generation.last.index);
-        cached.keys().copied().chain(generating).chain(matched).min()
+        cached.keys().copied().chain(generating).chain(followers).min()
     }
 }
 
 /// Whether `timeouts` minimum election timeouts have passed since the tick `since`.
 fn has_timed_out(since: u64, timeouts: u64, ctx: &PeerContext<'_>) -> bool {
     ctx.ticks.saturating_sub(since) >= timeouts * u64::from(ctx.options.election_ticks)
+}
+
+/// The index after which the follower needs entries. If the acknowledgment of a snapshot is lost,
+/// the match index is still the one from before the snapshot, and the leader probes at its end.
+fn expected_last_index(follower: &Progress) -> LogIndex {
+    match follower.state() {
+        ProgressState::Probe { .. } => follower.next().prev(),
+        ProgressState::Replicate | ProgressState::Snapshot { .. } => follower.matched(),
+    }
 }
 
 fn is_awaiting_snapshot(follower: &Progress) -> bool {

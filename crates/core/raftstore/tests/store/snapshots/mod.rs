@@ -19,6 +19,7 @@ use types::{
 
 use harness::store::{CrashPlan, CrashPoint, R1, R2, TestEnv, config, peer, put, unwrap_raft};
 
+mod catching_up;
 mod crashes;
 mod generation;
 mod released_range;
