@@ -30,8 +30,7 @@ impl Peer {
             AdminCommand::TransferLeader { to } => self.transfer_leader(*to),
             AdminCommand::CompactLog { keep } if ctx.options.dialect.own_compaction => {
                 // 6.824: a server takes its own snapshot, whatever its role, and tells nobody.
-                self.compact_to(self.compaction_point(*keep)?);
-                return Ok(AdminState::Done);
+                self.compaction_point(*keep).map(|to| self.compact_to(to))
             }
             AdminCommand::CompactLog { keep } => self.propose_compaction(*keep),
             AdminCommand::SendSnapshot { to } => self.force_snapshot(*to, ctx),

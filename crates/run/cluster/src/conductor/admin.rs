@@ -174,8 +174,11 @@ impl Conductor {
 
     /// What a request does about the open request `earlier`, or `None` if it may overtake it.
     fn turn_behind(&self, earlier: &TrackedRequest, has_leader: bool) -> Option<Turn> {
-        let is_blocked =
-            Attempt::new(self, earlier).is_some_and(|attempt| attempt.obstacle().is_some());
+        let attempt = Attempt::new(self, earlier);
+        if attempt.as_ref().is_some_and(Attempt::awaits_new_entry) {
+            return None;
+        }
+        let is_blocked = attempt.is_some_and(|attempt| attempt.obstacle().is_some());
         // Without a leader, the later request would get no further.
         if !is_blocked || !has_leader {
             return Some(Turn::Wait);

@@ -3,14 +3,15 @@
 //!
 //! No timer decides a result. The scheduler reports the regions for which it has an operator, and
 //! the winner of the newest election reports when it is idle. Once neither is at work and no step
-//! is in flight, the region shows for good whether the request took effect.
+//! is in flight, the region shows whether the request took effect. That is final once the leader
+//! has an entry of its own term.
 
 use frames::{AdminGoal, RegionFrame};
 use types::{
     admin::AdminError,
     id::{RegionId, StoreId},
     io::Input,
-    raft::{MessageKind, RaftFact, Role},
+    raft::{LogIndex, MessageKind, RaftFact, Role},
     scheduler::{FromScheduler, ToScheduler},
     store::{PeerMessage, Region, StoreMessage},
     view::{Fact, FactBody},
@@ -60,6 +61,11 @@ impl Conductor {
     pub(super) fn review_fact(&mut self, store: StoreId, fact: &Fact) {
         let is_result = |request: &&TrackedRequest| match &fact.body {
             _ if request.action.region() != Some(fact.region) => false,
+            // A store that restarts shows whether its last write has reached the disk.
+            FactBody::Started { truncated, .. } => {
+                self.is_local_compaction_done(request, store, truncated.index)
+            }
+            _ if self.is_local_compaction(request) => false,
             // A compaction or a snapshot that reaches into a later term is that of another leader.
             FactBody::Raft(RaftFact::Compacted { to }) => {
                 let is_own =
@@ -77,6 +83,37 @@ impl Conductor {
         for id in done {
             self.advance_request(id, Phase::Done);
         }
+    }
+
+    /// Ends the local compactions that `store` has saved with the write that is now durable.
+    pub(super) fn review_write(&mut self, store: StoreId) {
+        let is_saved = |request: &&TrackedRequest| {
+            let region = request.action.region();
+            let truncated = region.and_then(|id| self.projection.written_truncation(id, store));
+            truncated.is_some_and(|index| self.is_local_compaction_done(request, store, index))
+        };
+        let done: Vec<_> = self.admin.open().filter(is_saved).map(|request| request.id).collect();
+        for id in done {
+            self.advance_request(id, Phase::Done);
+        }
+    }
+
+    /// Whether the request makes a store compact its own log, as in 6.824. No log entry records
+    /// that, so it takes effect only when the store has saved it.
+    fn is_local_compaction(&self, request: &TrackedRequest) -> bool {
+        self.settings.dialect().own_compaction && request.goal() == Some(AdminGoal::Compacted)
+    }
+
+    /// `saved` is the truncated index on the disk of `store`.
+    fn is_local_compaction_done(
+        &self,
+        request: &TrackedRequest,
+        store: StoreId,
+        saved: LogIndex,
+    ) -> bool {
+        self.is_local_compaction(request)
+            && request.owner() == store
+            && request.start.as_ref().is_some_and(|start| saved > start.truncated)
     }
 
     /// Why `process` cannot handle an input now.
@@ -119,6 +156,9 @@ impl<'a> Attempt<'a> {
             if self.has_taken_effect() {
                 return Phase::Done;
             }
+            if self.awaits_new_entry() {
+                return Phase::Abandoned(self.failure());
+            }
             if self.is_at_rest() {
                 return Phase::Failed(self.failure());
             }
@@ -153,10 +193,32 @@ impl<'a> Attempt<'a> {
             || self.goal.new_member().is_some() && !has_last_word()
     }
 
-    /// Whether nothing that was started for the request can take effect anymore.
+    /// Whether the request stays open only until the leader commits an entry of its own term. A
+    /// later request need not wait for it, and can provide that entry.
+    pub(super) fn awaits_new_entry(&self) -> bool {
+        self.may_be_in_older_log() && !self.is_with_scheduler() && self.is_at_rest()
+    }
+
+    /// Whether an earlier leader may have appended an entry for the request that can still commit.
+    /// Only an entry of the current term rules that out (paper, figure 8), and without a no-op, the
+    /// leader may have none.
+    fn may_be_in_older_log(&self) -> bool {
+        let is_replicated = !matches!(self.goal, AdminGoal::Leader(_) | AdminGoal::Snapshot(_))
+            && !self.conductor.is_local_compaction(self.request);
+        let leader = self.conductor.projection.leader_of(self.before.id);
+        is_replicated
+            && leader.is_some_and(|leader| {
+                self.start.term < leader.term && leader.last.term < leader.term
+            })
+    }
+
+    /// Whether nobody works on the request anymore, and none of its steps is in flight.
     fn is_at_rest(&self) -> bool {
         let conductor = self.conductor;
         let region = self.before.id;
+        if conductor.is_local_compaction(self.request) {
+            return !self.may_save_compaction();
+        }
         let Some(leader) = conductor.projection.idle_leader(region) else {
             return false;
         };
@@ -183,6 +245,16 @@ impl<'a> Attempt<'a> {
             && !conductor.is_round_open()
             && self.has_handled_inputs(leader)
             && !conductor.queue.events().any(|event| carries_step(event, region))
+    }
+
+    /// Whether the owner has the compaction in memory, or is down and may have it on disk.
+    fn may_save_compaction(&self) -> bool {
+        let owner = self.request.owner();
+        if !self.conductor.is_up(owner) {
+            return self.conductor.slots.contains_key(&owner);
+        }
+        let replica = self.conductor.projection.replica_on(self.before.id, owner);
+        replica.is_some_and(|replica| replica.truncated.index > self.start.truncated)
     }
 
     /// Whether the target of a transfer can still win, although the leader has stopped waiting.
@@ -264,6 +336,10 @@ impl<'a> Attempt<'a> {
         if let Some(fault) = conductor.absence(owner).or(fault) {
             return Some(fault);
         }
+        let timeout = self.request.is_overdue(conductor.now).then_some(AdminError::TimedOut);
+        if conductor.is_local_compaction(self.request) {
+            return fault_of(owner).or(timeout);
+        }
 
         if !self.now.has_quorum() {
             return Some(AdminError::NoQuorum);
@@ -280,7 +356,7 @@ impl<'a> Attempt<'a> {
         match needed.into_iter().find(is_cut_off) {
             Some(SCHEDULER) => Some(AdminError::SchedulerUnavailable),
             Some(store) => Some(AdminError::CutOff(store)),
-            None => self.request.is_overdue(conductor.now).then_some(AdminError::TimedOut),
+            None => timeout,
         }
     }
 

@@ -246,6 +246,7 @@ impl Conductor {
         });
         self.slot_mut(store).write = None;
         self.projection.on_durable(store, cycle, self.now);
+        self.review_write(store);
         if self.is_crash_due_after_write(store) {
             pending_requests.remove(&store);
             self.crash_as_planned(store);

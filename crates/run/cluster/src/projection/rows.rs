@@ -13,7 +13,7 @@ use types::{
 
 use super::Projection;
 
-/// The newest state records that a peer has begun to write. Only a crash decodes them.
+/// The newest state records that a peer has begun to write. They are decoded only on demand.
 #[derive(Debug, Clone, Default)]
 pub(super) struct StateRows {
     raft: Bytes,
@@ -50,6 +50,13 @@ impl Projection {
 
     fn state_rows(&mut self, region: RegionId, store: StoreId) -> Option<&mut StateRows> {
         Some(&mut self.regions.get_mut(&region)?.peers.get_mut(&store)?.state_rows)
+    }
+
+    /// The truncated index in the newest apply state that `store` has begun to write.
+    pub(crate) fn written_truncation(&self, region: RegionId, store: StoreId) -> Option<LogIndex> {
+        let peer = self.regions.get(&region)?.peers.get(&store)?;
+        let state: ApplyState = codec::decode(&peer.state_rows.apply).ok()?;
+        Some(state.truncated.index)
     }
 
     /// Records that all writes of a store that is about to exit are on its disk, including

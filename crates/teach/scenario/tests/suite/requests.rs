@@ -1,9 +1,10 @@
 //! Reported scripts in which a fault and a second request meet, under the request oracle.
 
+use frames::Frame;
 use mutants::RULE_REGISTRIES;
 use scenario::{Changes, Line, Run, Scenario};
 use soak::RequestOracle;
-use types::time::US_PER_MS;
+use types::{admin::AdminState, time::US_PER_MS};
 
 /// Runs the comma-separated lines of `script` on five stores, of which S1 leads.
 fn play(replicas: u64, script: &str) {
@@ -11,10 +12,23 @@ fn play(replicas: u64, script: &str) {
 }
 
 fn play_with(settings: &str, script: &str) {
-    let script = format!("campaign S1, leads(S1), run 1 s, {script}");
+    play_exactly(
+        &format!(r#"preset = "raft", scheduler = "on", {settings}"#),
+        &format!("campaign S1, leads(S1), run 1 s, {script}"),
+    );
+}
+
+fn play_mit6824(seed: u64, script: &str) -> Frame {
+    play_exactly(
+        &format!(r#"preset = "mit6824", scheduler = "on", seed = {seed}"#),
+        &format!("campaign S1, leads(S1), put a = 1, run 1 s, {script}"),
+    )
+}
+
+/// Returns the last frame.
+fn play_exactly(settings: &str, script: &str) -> Frame {
     let lines: Vec<&str> = script.split(", ").collect();
-    let settings = format!(r#"{{ preset = "raft", scheduler = "on", {settings} }}"#);
-    let file = format!("settings = {settings}\nbefore = {lines:?}");
+    let file = format!("settings = {{ {settings} }}\nbefore = {lines:?}");
     let scenario = Scenario::read("case", &file).expect("invalid script");
 
     let settings = scenario.settings(&Changes::new()).expect("invalid settings");
@@ -27,6 +41,7 @@ fn play_with(settings: &str, script: &str) {
         };
         assert_eq!(oracle.run_ms(run.sim_mut(), ms), Ok(()));
     }
+    run.frame()
 }
 
 #[test]
@@ -100,4 +115,60 @@ fn only_incoming_voter_is_not_removed() {
         "change R1 to S1, run 3 s, change R1 to S2, run 80 ms, \
          remove S2 via S1, run 3 s, members(R1) = S2",
     );
+}
+
+/// Asserts that the request at `index` has ended, and is done if and only if it `took_effect`.
+#[track_caller]
+fn assert_result(frame: &Frame, index: usize, took_effect: bool) {
+    let state = frame.admin[index].state;
+    assert!(state.is_final(), "{state:?}");
+    assert_eq!(state == AdminState::Done, took_effect, "{state:?}");
+}
+
+/// The store saves a compaction after 50 ms. The crash comes before, during and after that write.
+#[test]
+fn own_compaction_is_done_only_if_it_was_saved() {
+    let mut outcomes = Vec::new();
+    for ms in [20].into_iter().chain(48..60) {
+        let script = format!(
+            "put a = 2, run 1 s, compact S3, truncated(S3) >= 1, run {ms} ms, crash S3, \
+             restart S3, run 1 s"
+        );
+        let frame = play_mit6824(1, &script);
+        let is_compacted = frame.stores[2].truncated.index.get() > 0;
+        assert_result(&frame, 1, is_compacted);
+        outcomes.push(is_compacted);
+    }
+    assert!(outcomes.contains(&true) && outcomes.contains(&false), "{outcomes:?}");
+}
+
+#[test]
+fn own_compaction_needs_no_quorum() {
+    let frame = play_mit6824(1, "put a = 2, run 1 s, crash S1 S2 S4, compact S3, run 200 ms");
+    assert_result(&frame, 1, true);
+}
+
+/// S2 appends nothing, so the split in the log of S1 is not overwritten, and S1 can win again.
+#[test]
+fn split_in_an_old_leaders_log_has_not_failed() {
+    let script = "partition S1 | S2 S3 S4 S5, split m via S1, run 200 ms, campaign S2, leads(S2), \
+                  run 1 s, crash S1 S2, heal, restart S1, run 50 ms, campaign S1, run 2 s, \
+                  put a = 2, run 4 s";
+    let mut outcomes = Vec::new();
+    for seed in 1..=10 {
+        let frame = play_mit6824(seed, script);
+        let is_split = frame.regions.len() == 2;
+        assert_result(&frame, 1, is_split);
+        outcomes.push(is_split);
+    }
+    assert!(outcomes.contains(&true) && outcomes.contains(&false), "{outcomes:?}");
+}
+
+#[test]
+fn split_in_an_old_leaders_log_holds_up_no_other() {
+    let script = "partition S1 | S2 S3 S4 S5, split m via S1, run 200 ms, campaign S2, leads(S2), \
+                  run 1 s, heal, run 1 s, split e, run 2 s";
+    let frame = play_mit6824(1, script);
+    assert_result(&frame, 1, false);
+    assert_result(&frame, 3, true);
 }
