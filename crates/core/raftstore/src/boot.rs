@@ -38,11 +38,8 @@ use crate::{
 /// times as fast as the leader's.
 const LEASE_DIVISOR: u64 = 4;
 
-/// Flow control limits for appends from one region to one follower. All regions share the links
-/// between stores, and an overloaded link drops messages. At typical latencies, these limits allow
-/// 4 MB/s.
-const FLOW_CONTROL_LIMITS: Limits =
-    Limits { append_bytes: 64 << 10, in_flight_bytes: 256 << 10, ..Limits::DEFAULT };
+/// How many appends of the maximum size fill the flow control window.
+const FULL_APPENDS_PER_WINDOW: usize = 4;
 
 impl Store {
     /// Starts a store from its disk image. Clears `output` first.
@@ -333,7 +330,12 @@ pub(crate) fn make_peer(
         heartbeat_ticks: options.heartbeat_ticks,
         seed: codec::chain(store.seed, &region.get().to_be_bytes()),
         lease,
-        limits: FLOW_CONTROL_LIMITS,
+        limits: Limits {
+            in_flight_appends: options.in_flight_appends as usize,
+            in_flight_bytes: options.in_flight_bytes as usize,
+            append_bytes: options.in_flight_bytes as usize / FULL_APPENDS_PER_WINDOW,
+            ..Limits::DEFAULT
+        },
         clock_us: store.now.get(),
         ..Config::from_dialect(&options.dialect, meta.id, voters)
     };

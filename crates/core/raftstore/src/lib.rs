@@ -139,7 +139,6 @@ mod view;
 pub use crate::apply::append_value;
 pub use crate::bug::Bug;
 pub use crate::pairs::{Measured, Pairs, Sums};
-pub use crate::peer::MAX_MERGE_TAIL_BYTES;
 pub use crate::refused::Refused;
 pub use crate::rule_registry::RuleRegistry;
 pub use crate::rules::{CORRECT, Rules};

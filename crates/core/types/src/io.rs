@@ -72,6 +72,11 @@ pub struct StoreOptions {
     /// The maximum size of a snapshot chunk, in bytes. A smaller snapshot is sent inside the Raft
     /// message.
     pub snapshot_chunk_bytes: u32,
+    /// The maximum number of unacknowledged appends to one follower (etcd: `MaxInflightMsgs`).
+    pub in_flight_appends: u32,
+    /// The size of unacknowledged entries at which a leader stops sending to a follower (etcd:
+    /// `MaxInflightBytes`).
+    pub in_flight_bytes: u32,
 }
 
 /// A batch of inputs that are delivered to one store at the same time.

@@ -39,4 +39,4 @@ pub mod view;
 
 /// Incremented once in each release that changes the engine's behavior. A recording replays only
 /// on the version that made it.
-pub const ENGINE_VERSION: u32 = 25;
+pub const ENGINE_VERSION: u32 = 26;

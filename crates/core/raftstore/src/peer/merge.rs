@@ -22,7 +22,7 @@ use crate::{apply, data::Data, rows::PeerState, sessions::Sessions};
 const CHECK_ELECTION_TIMEOUTS: u64 = ClockRate::MAX_DRIFT_FACTOR;
 
 /// The maximum size of the log tail in a merge entry, in bytes.
-pub const MAX_MERGE_TAIL_BYTES: usize = 256 << 10;
+const MAX_MERGE_TAIL_BYTES: usize = 256 << 10;
 
 /// The state of a peer as the source of a merge.
 #[derive(Debug, Clone, Default, Serialize)]

@@ -59,7 +59,6 @@ use crate::{
 
 pub(crate) use self::hibernate::is_keepalive;
 use self::hibernate::{HibernateState, IdleSince};
-pub use self::merge::MAX_MERGE_TAIL_BYTES;
 use self::{
     guard::HeldStep,
     housekeeping::TaskSchedule,

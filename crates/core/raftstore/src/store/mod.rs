@@ -253,8 +253,13 @@ impl Store {
     /// the timing options are fixed too, because leases depend on them.
     fn set_options(&mut self, options: &StoreOptions) {
         let before = self.options;
-        self.options =
-            StoreOptions { dialect: before.dialect, read_mode: before.read_mode, ..*options };
+        self.options = StoreOptions {
+            dialect: before.dialect,
+            read_mode: before.read_mode,
+            in_flight_appends: before.in_flight_appends,
+            in_flight_bytes: before.in_flight_bytes,
+            ..*options
+        };
         if needs_lease(before.read_mode) {
             self.options.tick_us = before.tick_us;
             self.options.heartbeat_ticks = before.heartbeat_ticks;

@@ -161,6 +161,12 @@ settings! {
     merge_max_bytes: u64 = 0, Live, range(0, 1_000_000_000, "bytes");
     /// How long after a split or merge the scheduler waits before it merges a region.
     split_merge_interval_ms: u64 = 10_000, Live, range(0, 86_400_000, "ms");
+    /// The maximum number of unacknowledged appends from a leader to one follower.
+    in_flight_appends: u64 = 64, NewCluster, range(1, 1_024, "");
+    /// The size of unacknowledged entries at which a leader stops sending to a follower. All
+    /// regions share the links between stores, and an overloaded link drops messages. At typical
+    /// latencies, the default allows 4 MB/s.
+    in_flight_bytes: u64 = 262_144, NewCluster, range(100, 1_048_576, "bytes");
 }
 
 /// The definition of one setting. Forms, share links and recordings represent every value as a
@@ -407,6 +413,8 @@ impl Settings {
             hibernate_above: ticks(self.hibernate_above),
             read_mode: self.read_mode,
             snapshot_chunk_bytes: u32::try_from(self.snapshot_chunk_bytes).unwrap_or(u32::MAX),
+            in_flight_appends: u32::try_from(self.in_flight_appends).unwrap_or(u32::MAX),
+            in_flight_bytes: u32::try_from(self.in_flight_bytes).unwrap_or(u32::MAX),
         }
     }
 

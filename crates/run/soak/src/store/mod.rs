@@ -123,6 +123,8 @@ struct SoakRun {
     returned_stores: u64,
     /// A counter that makes each value written by the verification clients unique.
     written_values: u64,
+    /// The size of the largest entry that any leader has replicated.
+    largest_entry_bytes: u64,
     /// The steps taken during the fault phase, with their times. An entry without a step records
     /// only that the simulation paused at that time.
     chosen_steps: Vec<(VirtualTime, Option<ScriptStep>)>,
@@ -160,6 +162,7 @@ impl SoakRun {
             has_bare_quorum: false,
             returned_stores: 0,
             written_values: 0,
+            largest_entry_bytes: 0,
             chosen_steps: Vec::new(),
             stops_at: u64::MAX,
         };

@@ -7,7 +7,6 @@ use cluster::{
 };
 use faults::{FaultKind, FaultTiming, max_lost_stores, random_script, shrink::Step};
 use frames::action::Action;
-use raftstore::MAX_MERGE_TAIL_BYTES;
 use strum::VariantArray;
 use types::{
     id::{MAX_SAFE, StoreId},
@@ -42,8 +41,6 @@ pub(crate) struct Plan {
     pub(super) message_faults: Vec<FaultKind>,
     /// The commands that the operator chooses from.
     pub(super) region_commands: Vec<RegionCommand>,
-    /// The size of the largest value or merge that a log entry can hold.
-    pub(super) largest_entry_bytes: u64,
     /// The stores whose disks are corrupted or wiped.
     pub(super) lost_disks: Vec<StoreId>,
     /// The stores that are healed at the end: at least a quorum.
@@ -79,6 +76,7 @@ impl Plan {
             settings.hibernate_above = random_hibernation_threshold(seed);
         } else {
             settings.read_mode = pick_random(&ReadMode::ALL, &mut rng);
+            settings = with_flow_control_for(seed, settings);
         }
         let until = VirtualTime::new(rng.between(16_000, 28_000) * US_PER_MS);
         let (message_faults, kinds): (Vec<FaultKind>, Vec<FaultKind>) =
@@ -99,10 +97,7 @@ impl Plan {
         }
         let region_commands = random_region_commands(seed, profile, &mut rng);
         let mut script = random_script(seed, &settings, until, &kinds, timing);
-        let mut largest_entry_bytes = add_large_writes(&settings, &mut script, &mut rng);
-        if has_many_regions {
-            largest_entry_bytes = largest_entry_bytes.max(MAX_MERGE_TAIL_BYTES as u64);
-        }
+        add_large_writes(&settings, &mut script, &mut rng);
         let lost_disks = lost_disks(script.iter().map(|(_, script_step)| script_step));
         let (core, mut lasting_fault) = choose_stores_to_heal(&settings, &lost_disks, &mut rng);
         if !has_many_regions && rng.chance(500) {
@@ -119,7 +114,6 @@ impl Plan {
             until,
             message_faults,
             region_commands,
-            largest_entry_bytes,
             lost_disks,
             core,
             lasting_fault,
@@ -219,6 +213,17 @@ fn multi_region_settings(settings: Settings, rng: &mut Rng) -> Settings {
     }
 }
 
+/// The clients never fill the default flow control window, so three in four seeds get a small one.
+/// The seeds take turns, so that even a short soak has each kind.
+const fn with_flow_control_for(seed: u64, settings: Settings) -> Settings {
+    match seed % 4 {
+        0 => settings,
+        1 => Settings { in_flight_appends: 1, ..settings },
+        2 => Settings { in_flight_bytes: 100, ..settings },
+        _ => Settings { in_flight_appends: 3, in_flight_bytes: 600, ..settings },
+    }
+}
+
 /// Half of the seeds hibernate idle regions as soon as a store has a few peers.
 fn random_hibernation_threshold(seed: u64) -> u64 {
     // A separate RNG keeps the faults of the seeds in `failed-seeds.txt` unchanged.
@@ -281,12 +286,12 @@ fn random_host_config(seed: u64, rng: &mut Rng) -> HostConfig {
 }
 
 /// Adds a large write to each bandwidth fault. Replicating that write can occupy a link for longer
-/// than an election timeout. No client uses its key. Returns the size of the largest value.
+/// than an election timeout. No client uses its key.
 fn add_large_writes(
     settings: &Settings,
     script: &mut Vec<(VirtualTime, ScriptStep)>,
     rng: &mut Rng,
-) -> u64 {
+) {
     let timeout_ms = settings.election_ticks * settings.tick_ms;
     let limits: Vec<_> = script
         .iter()
@@ -299,16 +304,13 @@ fn add_large_writes(
             _ => None,
         })
         .collect();
-    let mut largest = 0;
     for (at, bytes_per_ms) in limits {
         let size = rng.between(1, 3 * timeout_ms * bytes_per_ms).min(MAX_VALUE_BYTES);
-        largest = largest.max(size);
         let bytes = usize::try_from(size).expect("size fits in usize");
         let command = Command::put(LARGE_VALUE_KEY, vec![0; bytes]);
         script.push((at, ScriptStep::Act(Action::Submit { command, via: None })));
     }
     script.sort_by_key(|(at, _)| *at);
-    largest
 }
 
 /// The stores whose disks are corrupted or wiped by these steps.

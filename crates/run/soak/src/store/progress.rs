@@ -16,6 +16,9 @@ impl SoakRun {
         let groups = running.into_iter().flat_map(Store::groups);
         for (region, raft) in groups.filter(|(_, raft)| raft.role() == Role::Leader) {
             let seen: Vec<FollowerProgress> = raft.progress().map(follower_progress).collect();
+            for entry in raft.log().entries(raft.commit().next(), raft.log().last_index()) {
+                self.largest_entry_bytes = self.largest_entry_bytes.max(entry.data.len() as u64);
+            }
             let limits = raft.limits();
             let report = ProgressReport {
                 region: region.id,
@@ -25,7 +28,7 @@ impl SoakRun {
                     in_flight_appends: limits.in_flight_appends as u64,
                     in_flight_bytes: limits.in_flight_bytes as u64,
                     // A single entry is sent even if it exceeds the limit.
-                    append_bytes: limits.append_bytes as u64 + self.plan.largest_entry_bytes,
+                    append_bytes: self.largest_entry_bytes.max(limits.append_bytes as u64),
                 },
                 seen: &seen,
             };

@@ -46,5 +46,5 @@ fn parse_rejects_invalid_golden_file() {
 #[test]
 fn new_engine_requires_new_minor_version() {
     let release = concat!(env!("CARGO_PKG_VERSION_MAJOR"), ".", env!("CARGO_PKG_VERSION_MINOR"));
-    assert_eq!((release, types::ENGINE_VERSION), ("0.1", 25), "change both together");
+    assert_eq!((release, types::ENGINE_VERSION), ("0.1", 26), "change both together");
 }

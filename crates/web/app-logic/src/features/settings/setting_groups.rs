@@ -28,6 +28,8 @@ pub const WITHOUT_FIELD: &[&str] = &[
     // No lesson or course asks its reader to tune these.
     "latency_shape",
     "tick_ms",
+    "in_flight_appends",
+    "in_flight_bytes",
     "snapshot_chunk_bytes",
     "split_check_ticks",
     "split_merge_interval_ms",
@@ -48,6 +50,8 @@ pub const GROUPS: [Group; 7] = [
             "duplicate_permille",
             "reorder_permille",
             "bytes_per_ms",
+            "in_flight_appends",
+            "in_flight_bytes",
         ],
     },
     Group { name: "disks", title: key!("group-disks"), settings: &["disk_ms_min", "disk_ms_max"] },

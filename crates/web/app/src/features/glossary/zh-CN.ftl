@@ -187,4 +187,6 @@ glossary-settings-balance-leader = PD: balance-leader-scheduler
 glossary-settings-repair = PD: replica checker
 glossary-settings-via-learner = Raft thesis §4.2.1
 glossary-settings-store-down-ms = TinyKV: MaxStoreDownTime
+glossary-settings-in-flight-appends = etcd: MaxInflightMsgs
+glossary-settings-in-flight-bytes = etcd: MaxInflightBytes
 glossary-settings-snapshot-chunk-bytes = TiKV: SnapshotChunk
