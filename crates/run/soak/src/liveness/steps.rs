@@ -2,6 +2,7 @@
 
 use cluster::Server;
 use frames::{RegionFrame, action::Action};
+use raftstore::Store;
 use scheduler::{Scheduler, operator::Operator};
 use types::{
     id::StoreId,
@@ -72,7 +73,11 @@ impl LivenessRun<'_> {
             faults.stores.insert(store, fault);
             kind = fault.kind();
         }
-        if self.regions().iter().all(|frame| self.keeps_majority(frame, &faults)) {
+        let regions = self.regions();
+        let is_tolerated = |frame: &RegionFrame| {
+            self.keeps_majority(frame, &faults) && self.knows_majority(frame, &faults)
+        };
+        if regions.iter().all(is_tolerated) {
             self.act(faults.action(store, &self.stores));
             self.faults = faults;
             *self.report.faults.entry(kind).or_default() += 1;
@@ -99,6 +104,22 @@ impl LivenessRun<'_> {
             }
         }
         false
+    }
+
+    /// Whether the core also has a majority in the membership that each of its voters has applied.
+    /// If only the leader knows that a change is committed, the others still need the old quorum.
+    fn knows_majority(&self, frame: &RegionFrame, faults: &Faults) -> bool {
+        let core = voters(frame).into_iter().filter(|store| faults.is_in_core(*store));
+        let stores = core.filter_map(|store| self.sim.node(store).and_then(Server::store));
+        for (region, raft) in stores.flat_map(Store::groups) {
+            let peers = region.peers.iter().filter(|peer| raft.conf_state().is_voter(peer.id));
+            let applied: Vec<StoreId> = peers.map(|peer| peer.store).collect();
+            let has_members = region.id == frame.region.id && !applied.is_empty();
+            if has_members && !has_majority(&applied, |store| faults.is_in_core(store)) {
+                return false;
+            }
+        }
+        true
     }
 
     fn send_random_request(&mut self) -> Result<(), Stall> {
