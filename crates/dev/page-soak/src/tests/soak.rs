@@ -229,6 +229,12 @@ fn seeds_that_had_a_false_result_pass() {
     }
 }
 
+/// The replicas had lost their entries to a snapshot, and not to the compaction that failed.
+#[test]
+fn snapshot_is_not_taken_for_a_failed_compaction() {
+    check_display_with_seeds(7_400_019..7_400_020);
+}
+
 fn check_display_with_seeds(seeds: std::ops::Range<u64>) {
     let check = |seed| {
         let mut user = User::new(seed);

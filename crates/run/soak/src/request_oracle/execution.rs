@@ -82,7 +82,7 @@ impl Execution {
             }
             Self::Compaction { entry, truncated } => {
                 // A new or lagging replica loses its entries to a snapshot instead.
-                start.logs.get(&replica.store).is_some_and(|log| log.last > truncated)
+                start.logs.get(&replica.store).is_some_and(|log| log.last >= replica.truncated())
                     && replica.raft.applied_index() >= entry.index
                     && log.term(entry.index) == Some(entry.term)
                     && replica.truncated() > truncated
