@@ -3,6 +3,7 @@
 use app::features::caption::Caption;
 use app_logic::{Event, Msg, commands};
 use frames::{ProcessStatus, action::Action};
+use gloo_timers::future::TimeoutFuture;
 use types::scheduler::OperatorRequest;
 use wasm_bindgen_test::wasm_bindgen_test;
 use yew::html;
@@ -21,7 +22,7 @@ async fn mount_with_keys(query: &str) -> Page {
 async fn perform(page: &mut Page, msg: Msg) -> String {
     page.inject_event(Event::Msg(msg)).await;
     page.run_ms(3_500).await;
-    page.text(&by("report-announcement"))
+    page.text(&by("report-text"))
 }
 
 /// The text of a highlighted field of the inspector.
@@ -41,6 +42,19 @@ async fn compaction_shows_result_and_old_values() {
     page.inspect(leader, "raft").await;
     assert_eq!(changed_field(&page, "commit"), "8 → 9");
     assert!(!page.has_element(".fields__item--changed[data-field='term']"));
+}
+
+#[wasm_bindgen_test]
+async fn caption_is_announced_as_plain_text_and_then_withdrawn() {
+    let mut page = mount_with_keys("").await;
+    perform(&mut page, Msg::Run(commands::COMPACT.command())).await;
+    let status = ".caption [role=status]";
+    assert_eq!(page.text(status), page.text(&by("report-title")));
+    assert!(!page.has_element("[role=status] h2"));
+
+    TimeoutFuture::new(2_000).await;
+    page.settle().await;
+    assert_eq!(page.text(status), "");
 }
 
 #[wasm_bindgen_test]
@@ -139,7 +153,7 @@ async fn long_text_unfolds_without_changing_height() {
     perform(&mut page, Msg::Act(Action::Crash { store })).await;
 
     page.click(&by("caption-toggle")).await;
-    let (window, text) = (page.find(".caption__window"), page.find(&by("report-announcement")));
+    let (window, text) = (page.find(".caption__window"), page.find(&by("report-text")));
     assert!(window.client_height() >= text.client_height());
     assert_eq!(page.find(&by("caption")).client_height(), height);
 }

@@ -40,6 +40,14 @@ async fn tooltip_is_hoverable_and_dismissible() {
     assert!(!page.has_element(&tooltip));
 }
 
+#[wasm_bindgen_test]
+async fn first_log_cell_explains_the_no_op() {
+    let mut page = Page::with_leader("stores=3").await;
+    page.run_ms(500).await;
+    hover(&mut page, &by("cell")).await;
+    assert!(page.text(&by("about")).contains("no-op"), "{}", page.text(&by("about")));
+}
+
 /// Everything outside a modal dialog is inert, and cannot take the focus.
 #[wasm_bindgen_test]
 async fn source_link_is_usable_in_dialog() {

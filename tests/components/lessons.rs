@@ -67,6 +67,7 @@ async fn prediction_is_marked_only_with_its_result() {
     show(&mut page, LessonView { step: 1, prediction, ..first_step() }).await;
     assert!(page.text(".answer--wrong").starts_with("Your prediction: juice"));
     assert_eq!(page.text(".answer__feedback"), "Because.");
+    assert_eq!(page.text(".lesson [role=status]"), "Your prediction: Incorrect. Because. Text");
 }
 
 #[wasm_bindgen_test]

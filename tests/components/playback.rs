@@ -75,6 +75,19 @@ async fn scrubber_keys_enter_and_leave_the_past() {
 }
 
 #[wasm_bindgen_test]
+async fn focused_scrubber_keeps_its_value_while_time_runs() {
+    let mut page = Page::with_leader("stores=3").await;
+    let value = |page: &Page| page.find(&by("scrubber")).get_attribute("aria-valuetext");
+    page.focus(&by("scrubber"));
+    let before = value(&page);
+    page.run_ms(500).await;
+    assert_eq!(value(&page), before);
+
+    page.press(" ").await;
+    assert_ne!(value(&page), before);
+}
+
+#[wasm_bindgen_test]
 async fn pending_seek_can_be_canceled() {
     let mut page = Page::with_leader("stores=3").await;
     page.press(",").await;

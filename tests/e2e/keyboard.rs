@@ -14,8 +14,7 @@ const TAB: &str = "\u{e004}";
 const ARROW_LEFT: &str = "\u{e012}";
 const ARROW_RIGHT: &str = "\u{e014}";
 
-/// Waits until the element with the test ID `expected` is focused. Pass `BODY` to wait until no
-/// element is focused.
+/// Waits until the element with the test ID `expected` is focused.
 pub(crate) async fn wait_for_focus(page: &Page, expected: &str) -> Result<()> {
     let script = "const { dataset, tagName } = document.activeElement;
         return dataset.testid ?? tagName;";
@@ -38,11 +37,18 @@ async fn space_key_pauses_instead_of_pressing_last_clicked_button() -> Result<()
         let page = fixture.page("").await?;
         page.wait_for_leader().await?;
         page.click(&by("do-write")).await?;
-        wait_for_focus(&page, "BODY").await?;
+        wait_for_focus(&page, "do-write").await?;
         press(&page, " ").await?;
         let paused =
             |frame: &Frame| (!frame.pace.running && frame.operations.len() == 1).then_some(());
-        page.wait_for_frame("the simulation is paused", paused).await
+        page.wait_for_frame("the simulation is paused", paused).await?;
+
+        // The prompt returns the focus to the clicked button.
+        page.click(&by("do-snapshot")).await?;
+        page.click(&by("pick-cancel")).await?;
+        wait_for_focus(&page, "do-snapshot").await?;
+        press(&page, " ").await?;
+        page.wait_for_frame("the simulation runs", |frame| frame.pace.running.then_some(())).await
     })
     .await
 }

@@ -99,3 +99,31 @@ async fn keys_that_end_a_composition_do_nothing() -> Result<()> {
     })
     .await
 }
+
+#[tokio::test]
+async fn canvas_keeps_its_scale_when_its_context_is_restored() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = open_page(&fixture).await?;
+        // A browser without a GPU has no graphics process to crash.
+        let script = "const canvas = document.querySelector('canvas');
+            const context = canvas.getContext('2d');
+            context.scale(7, 7);
+            canvas.dispatchEvent(new Event('contextrestored'));
+            return context.getTransform().a === devicePixelRatio";
+        ensure!(page.eval::<bool>(script, &[]).await?, "the context has not been set up again");
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
+async fn light_theme_opts_out_of_automatic_darkening() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&theme=light").await?;
+        let script = "return getComputedStyle(document.documentElement).colorScheme";
+        let scheme: String = page.eval(script, &[]).await?;
+        ensure!(scheme.contains("only"), "Chromium may darken the scheme `{scheme}`");
+        Ok(())
+    })
+    .await
+}

@@ -8,6 +8,11 @@ use serde::Deserialize;
 use serde_json::json;
 use tests::harness::{Fixture, Options, Page, TIMEOUT, by, run_parallel, target_dir, until};
 
+use crate::{
+    keyboard::{ENTER, wait_for_focus},
+    rows::press,
+};
+
 const TRANSCRIPTS: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/transcripts/lessons");
 
 #[derive(Clone, Copy)]
@@ -100,15 +105,58 @@ async fn lessons_with_the_most_views_fit_a_phone() -> Result<()> {
     run_parallel(|fixture| async move { complete_all(&fixture, &ids, PHONE).await }).await
 }
 
+/// Presses Enter until the summary, and checks that this never skips anything.
+async fn complete_with_enter(fixture: &Fixture, ids: &[String]) -> Result<()> {
+    let session = fixture.browser(&Options::default()).await?;
+    for id in ids {
+        let page = Page::new(session.clone(), &fixture.page_url(&format!("&lesson={id}")));
+        page.open().await?;
+        let mut position = wait_for_next_position(&page, None).await?;
+        while page.is_visible(&by("lesson-next")).await? {
+            let context = || format!("{id} at {position:?}");
+            if page.is_visible(&by("lesson-answer")).await? {
+                enter(&page, "lesson-answer").await.with_context(context)?;
+            }
+            let button = if position.state == "open" { "lesson-task-ready" } else { "lesson-next" };
+            enter(&page, button).await.with_context(context)?;
+            position = wait_for_next_position(&page, Some(&position)).await?;
+        }
+    }
+    Ok(())
+}
+
+async fn enter(page: &Page, test_id: &str) -> Result<()> {
+    wait_for_focus(page, test_id).await?;
+    press(page, ENTER).await
+}
+
+#[tokio::test]
+async fn enter_alone_completes_a_lesson() -> Result<()> {
+    let ids = ["majority-quorum".to_owned()];
+    run_parallel(|fixture| async move { complete_with_enter(&fixture, &ids).await }).await
+}
+
 mod nightly {
     use super::*;
 
-    async fn complete_every_lesson(window: Window) -> Result<()> {
+    fn every_lesson() -> Result<Vec<String>> {
         let mut ids = Vec::new();
         for path in glob::glob("transcripts/lessons/[!.]*.txt")? {
             ids.push(path?.file_stem().unwrap_or_default().to_string_lossy().into_owned());
         }
+        Ok(ids)
+    }
+
+    async fn complete_every_lesson(window: Window) -> Result<()> {
+        let ids = every_lesson()?;
         run_parallel(|fixture| async move { complete_all(&fixture, &ids, window).await }).await
+    }
+
+    #[tokio::test]
+    #[ignore = "slow: more lessons"]
+    async fn enter_alone_completes_every_lesson() -> Result<()> {
+        let ids = every_lesson()?;
+        run_parallel(|fixture| async move { complete_with_enter(&fixture, &ids).await }).await
     }
 
     #[tokio::test]

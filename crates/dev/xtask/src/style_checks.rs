@@ -77,6 +77,7 @@ fn find_problems(root: &Path) -> Result<Vec<String>> {
     }
     problems.extend(check_locales(&root.join("www/locales"), &LOCALE_FILE_PREFIXES)?);
     problems.extend(check_playground_css(root)?);
+    problems.extend(check_dark_reader_locks(root)?);
     problems.extend(crate::links::find_problems(root)?);
     problems.extend(release::engine::find_problems(root, release::VERSION)?);
     Ok(problems)
@@ -100,6 +101,20 @@ fn check_determinism_lints(root: &Path, name: &str) -> Vec<String> {
         problems.push(format!("crates/{name}/src/lib.rs is missing `{DENY_FLOATS_ATTRIBUTE}`"));
     }
     problems
+}
+
+/// Reports the pages that Dark Reader would recolor, which erases the meaning of their colors.
+fn check_dark_reader_locks(root: &Path) -> Result<Vec<String>> {
+    let mut pages = find_sources(&root.join("www"), "html")?;
+    pages.extend(["index.html", "crates/lab/app/index.html"].map(|page| root.join(page)));
+    let mut problems = Vec::new();
+    for page in pages {
+        let html = read_text(&page)?;
+        if html.contains("<head>") && !html.contains(r#"<meta name="darkreader-lock">"#) {
+            problems.push(format!("{} has no `darkreader-lock` meta tag", page.display()));
+        }
+    }
+    Ok(problems)
 }
 
 /// Reports overlong lines, each with its line number.

@@ -147,6 +147,12 @@ pub struct LessonView {
 }
 
 impl LessonView {
+    /// Whether the step has a question that the reader has not answered.
+    #[must_use]
+    pub const fn is_unanswered(&self) -> bool {
+        !self.answers.is_empty() && self.chosen.is_none()
+    }
+
     /// Whether this is the summary, in which the reader may experiment freely.
     #[must_use]
     pub const fn is_summary(&self) -> bool {

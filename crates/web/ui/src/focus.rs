@@ -1,10 +1,21 @@
-//! Moves the keyboard focus within a group of controls.
+//! Moves the keyboard focus.
 
 use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement};
+use web_sys::{Element, FocusOptions, HtmlElement};
 use yew::prelude::*;
 
 use crate::browser;
+
+/// Focuses the first control with this test ID, and returns whether that was possible. It does not
+/// scroll, which would also move the page around an embed.
+pub fn move_to(test_id: &str) -> bool {
+    let found = browser::document().query_selector(&format!("[data-testid='{test_id}']"));
+    let Ok(Some(control)) = found else { return false };
+    let options = FocusOptions::new();
+    options.set_prevent_scroll(true);
+    let _ = control.unchecked_ref::<HtmlElement>().focus_with_options(&options);
+    browser::document().active_element() == Some(control)
+}
 
 /// Handles the arrow keys, Home and End in `group`, whose items match `selector`. Returns the item
 /// that has received the focus, or `None` for any other key.

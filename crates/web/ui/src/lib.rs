@@ -3,6 +3,7 @@
 //! A page must provide a [`hooks::Translator`] as context, render the [`IconSprite`], and include
 //! the design tokens and the stylesheets of this directory.
 
+mod announcement;
 mod arrow_key_group;
 pub mod browser;
 mod button;
@@ -24,6 +25,7 @@ mod tooltip;
 mod translatable;
 
 pub use self::{
+    announcement::Announcement,
     arrow_key_group::ArrowKeyGroup,
     button::{Button, IconButton, Variant},
     choice::{Choice, Segmented, Select},

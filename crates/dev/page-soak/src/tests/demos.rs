@@ -163,6 +163,6 @@ fn two_majorities_both_have_a_quorum_and_announce_the_second_leader() {
     browser.send(Msg::Act(admin(3, AdminCommand::Campaign)));
     browser.wait_ms(500);
     let Caption { title, details, .. } = Caption::narrate(&browser.page);
-    assert_eq!(ENGLISH.translate(&title), "S3 is the new leader.");
+    assert_eq!(ENGLISH.translate(&title), "S3 is now the leader, in term 2.");
     assert!(ENGLISH.translate(&details[0]).starts_with("S1 also still acts as a leader"));
 }

@@ -63,7 +63,7 @@ impl Reader {
     fn watch(&mut self) {
         let mut waited_ms = 0;
         let limit_ms = if self.view().lesson.map { MAX_MAP_TASK_MS } else { MAX_TASK_MS };
-        while self.view().state == StepState::Playing {
+        while matches!(self.view().state, StepState::Playing | StepState::Preparing) {
             assert!(waited_ms < limit_ms, "too slow: {}", self.view().text.en);
             self.browser.wait_ms(100);
             waited_ms += 100;

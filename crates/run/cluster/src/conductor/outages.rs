@@ -1,6 +1,6 @@
 //! Finds the regions that have no quorum, and whether restarting stores can restore it.
 
-use frames::{Outage, StoreFrame};
+use frames::Outage;
 use types::{
     id::{RegionId, StoreId},
     io::Stop,
@@ -34,8 +34,8 @@ impl Conductor {
 
     /// Whether an injected bug lets `store` form a quorum of members that `region` no longer has.
     pub(super) fn has_quorum_under_bug(&self, region: RegionId, store: StoreId) -> bool {
-        let replica = self.projection.replica_on(region, store).filter(|_| self.is_working(store));
-        let members = replica.and_then(StoreFrame::members_under_bug);
+        let members = self.projection.members_under_bug(region, store);
+        let members = members.filter(|_| self.is_working(store));
         members.is_some_and(|members| members.is_quorum(|voter| self.can_vote_for(voter, store)))
     }
 

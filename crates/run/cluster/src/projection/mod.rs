@@ -552,6 +552,12 @@ impl Projection {
         frame
     }
 
+    /// See [`StoreFrame::members_under_bug`].
+    pub(crate) fn members_under_bug(&self, region: RegionId, store: StoreId) -> Option<Members> {
+        self.rules.get(&store)?.as_ref()?;
+        self.displayed_peer(region, store)?.members(&self.store_of)
+    }
+
     /// Handles a wiped disk. The store restarts as `replacement`, which may be the same ID.
     pub(crate) fn on_wipe(&mut self, store: StoreId, replacement: StoreId) {
         let rules = self.rules.get(&store).cloned();

@@ -32,13 +32,15 @@ impl Session {
         }
         self.report_admin_results(&frame);
         self.live.history.track_late_stores(&frame, real_ms);
-        if self.storage.resumed && self.live.history.known_since.is_none() {
+        let is_first = self.live.history.known_since.is_none();
+        if self.storage.resumed && is_first {
             self.live.history.feed.record_reload(frame.now);
         }
         self.live.history.record(&frame);
         if self.is_present() {
-            // The result of a click must not wait for the animation.
-            let transition = if has_action { Transition::Jump } else { Transition::Play };
+            // The result of a click must not wait for the animation, and no run leads into another.
+            let transition =
+                if has_action || is_first { Transition::Jump } else { Transition::Play };
             self.approach(&frame, transition, real_ms);
         }
         self.live.newest = Some(Rc::new(frame));

@@ -1,15 +1,22 @@
 //! Keeps the keyboard focus on the page when a change of the model removes the focused control.
 
 use gloo_timers::callback::Timeout;
-use ui::browser;
-use wasm_bindgen::JsCast;
-use web_sys::{Element, HtmlElement};
+use ui::{browser, focus};
+use web_sys::{Element, Node};
 use yew::prelude::*;
 
 use crate::hooks::{use_shared_model, use_window_event};
 
 /// The controls that can take the focus, best first. One of them exists in every mode.
-const FALLBACKS: [&str; 4] = ["player-next", "lesson-next", "transport-play", "settings-open"];
+const FALLBACKS: [&str; 7] = [
+    "challenge-replay",
+    "share-submit",
+    "player-next",
+    "lesson-task-ready",
+    "lesson-step",
+    "transport-play",
+    "settings-open",
+];
 
 /// Moves the focus to the control that replaces the focused one, or else to the player.
 ///
@@ -27,7 +34,11 @@ pub fn use_focus_recovery() {
     });
     use_window_event("pointerdown", {
         let focused = focused.clone();
-        move |_| drop(focused.take())
+        move |event| {
+            // A screen reader presses the focused control with simulated pointer events.
+            let target = event.target_dyn_into::<Node>();
+            focused.borrow_mut().take_if(|control| !control.contains(target.as_ref()));
+        }
     });
 
     let shared = use_shared_model();
@@ -46,7 +57,7 @@ pub fn use_focus_recovery() {
             let last = focused.borrow().clone();
             if let Some(last) = last.filter(has_dropped_focus) {
                 let test_id = last.get_attribute("data-testid");
-                let _ = test_id.as_deref().into_iter().chain(FALLBACKS).any(focus);
+                let _ = test_id.as_deref().into_iter().chain(FALLBACKS).any(focus::move_to);
             }
         });
         move || drop(timeout)
@@ -62,13 +73,4 @@ fn has_dropped_focus(control: &Element) -> bool {
 
 fn matches(element: &Element, selector: &str) -> bool {
     element.matches(selector).unwrap_or(false)
-}
-
-/// Focuses the control with this test ID, and returns whether that was possible.
-fn focus(test_id: &str) -> bool {
-    let found = browser::document().query_selector(&format!("[data-testid='{test_id}']"));
-    if let Ok(Some(control)) = found {
-        let _ = control.unchecked_into::<HtmlElement>().focus();
-    }
-    browser::focused_element().is_some()
 }

@@ -4,7 +4,7 @@ mod actions;
 
 use app_logic::features::caption::{self, Offer};
 use i18n::key;
-use ui::IconButton;
+use ui::{Announcement, IconButton};
 use yew::prelude::*;
 
 use self::actions::OfferButton;
@@ -63,9 +63,12 @@ pub fn Caption(&CaptionProps { compact }: &CaptionProps) -> Html {
     html! {
         <section {class} data-testid="caption" data-tone={tone}
             aria-label={t.t(key!("caption-label"))}>
+            // Separate, so that a new detail does not repeat the headline.
+            <Announcement text={sentence.clone()} />
+            <Announcement text={join(&details)} />
             <div class="caption__card" style={format!("--actions-width: {}px", actions.width)}>
                 <div class="caption__window" ref={window_ref}>
-                    <div ref={text_ref} role="status" data-testid="report-announcement">
+                    <div ref={text_ref} data-testid="report-text">
                         <h2 class="caption__title" data-testid="report-title">
                             { title }
                             <span class="visually-hidden">{ &sentence[title.len()..] }</span>

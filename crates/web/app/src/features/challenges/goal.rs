@@ -3,7 +3,7 @@
 use app_logic::features::challenges::ChallengeMsg;
 use i18n::key;
 use protocol::challenge::ChallengeVerdict;
-use ui::{Button, Icon, Variant};
+use ui::{Announcement, Button, Icon, Variant};
 use yew::prelude::*;
 
 use crate::hooks::{use_dispatch, use_selector, use_translation};
@@ -17,12 +17,14 @@ pub fn Goal() -> Html {
     let Some(is_reached) = outcome else {
         return Html::default();
     };
+    let label = t.t(if is_reached { key!("goal-reached") } else { key!("goal-missed") });
     html! {
         <>
-            <b class={classes!("goal", is_reached.then_some("goal--reached"))} role="status"
+            <Announcement text={label.clone()} />
+            <b class={classes!("goal", is_reached.then_some("goal--reached"))}
                 data-testid="goal" data-reached={is_reached.to_string()}>
                 <Icon name={if is_reached { "check" } else { "x" }} />
-                { t.t(if is_reached { key!("goal-reached") } else { key!("goal-missed") }) }
+                { label }
             </b>
             if is_reached {
                 <Submit />

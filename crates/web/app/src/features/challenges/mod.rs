@@ -12,7 +12,7 @@ use app_logic::{
     text::localize,
 };
 use i18n::{key, message};
-use ui::{Button, Icon, RichText, Translatable, Variant};
+use ui::{Announcement, Button, Icon, RichText, Translatable, Variant};
 use yew::prelude::*;
 
 use self::{
@@ -99,11 +99,16 @@ fn Milestones(ViewProps { view }: &ViewProps) -> Html {
             </li>
         }
     });
+    let spoken = view.milestones.iter().rfind(|milestone| milestone.is_met).map(|milestone| {
+        format!("{}: {}", t.t(key!("challenge-met")), localize(&t, &milestone.text))
+    });
     html! {
-        <ul class="challenge__milestones" aria-label={t.t(key!("challenge-goal"))}
-            aria-live="polite">
-            { for milestones }
-        </ul>
+        <>
+            <Announcement text={spoken.unwrap_or_default()} />
+            <ul class="challenge__milestones" aria-label={t.t(key!("challenge-goal"))}>
+                { for milestones }
+            </ul>
+        </>
     }
 }
 

@@ -3,7 +3,7 @@
 use app_logic::{Msg, commands, text::localize};
 use i18n::{key, message};
 use types::id::StoreId;
-use ui::{Button, RichText};
+use ui::{Announcement, Button, RichText};
 use yew::prelude::*;
 
 use super::ViewProps;
@@ -24,7 +24,13 @@ pub(super) fn Hints(ViewProps { view }: &ViewProps) -> Html {
             </p>
         }
     });
-    html! { <div class="challenge__hints" aria-live="polite">{ for hints }</div> }
+    let spoken = view.hints.last().map(|hint| localize(&t, hint));
+    html! {
+        <>
+            <Announcement text={spoken.unwrap_or_default()} />
+            <div class="challenge__hints">{ for hints }</div>
+        </>
+    }
 }
 
 /// Election timers are too slow to expire in a challenge, so the user picks the store instead.
@@ -36,7 +42,9 @@ pub(super) fn Elections(ViewProps { view }: &ViewProps) -> Html {
             <div class="challenge__elections" translate="no" role="group"
                 aria-label={t.t(key!("challenge-elections"))}>
                 <span class="challenge__prompt">{ t.t(key!("challenge-elections")) }</span>
-                { for view.candidates.iter().map(|&store| html! { <Candidate {store} /> }) }
+                for &store in &view.candidates {
+                    <Candidate key={store.to_string()} {store} />
+                }
             </div>
         }
     }

@@ -4,7 +4,7 @@ use app_logic::features::{
     checks::{Severity, Status},
     side_panel::{SidePanelMsg, Tab},
 };
-use ui::Icon;
+use ui::{Announcement, Icon};
 use yew::prelude::*;
 
 use crate::hooks::{use_dispatch, use_selector, use_translation};
@@ -25,15 +25,18 @@ pub fn CheckStatus() -> Html {
     };
     let label = t.translate(&status.label);
     html! {
-        <button type="button" class={classes!("button", "button--quiet", "check-status", class)}
-            title={label.clone()} data-testid="check-invariants" data-state={status.invariants}
-            data-severity={<&str>::from(status.severity)}
-            onclick={dispatch.on(SidePanelMsg::Open(Tab::Checks))}>
-            <Icon name={icon} />
-            <span class="check-status__label" aria-live="polite"
-                data-testid="check-history" data-state={status.history}>
-                { label }
-            </span>
-        </button>
+        <>
+            <Announcement text={label.clone()} />
+            <button type="button" class={classes!("button", "button--quiet", "check-status", class)}
+                title={label.clone()} data-testid="check-invariants" data-state={status.invariants}
+                data-severity={<&str>::from(status.severity)}
+                onclick={dispatch.on(SidePanelMsg::Open(Tab::Checks))}>
+                <Icon name={icon} />
+                <span class="check-status__label"
+                    data-testid="check-history" data-state={status.history}>
+                    { label }
+                </span>
+            </button>
+        </>
     }
 }

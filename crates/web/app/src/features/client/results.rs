@@ -5,7 +5,7 @@ use app_logic::{
     text::format::find_duplicate_append,
 };
 use i18n::{key, message};
-use ui::ArrowKeyGroup;
+use ui::{Announcement, ArrowKeyGroup};
 use yew::prelude::*;
 
 use crate::{
@@ -20,13 +20,11 @@ pub(super) fn Results() -> Html {
     let Some(latest) = operations.first() else {
         return html! { <p class="muted">{ t.t(key!("operations-empty")) }</p> };
     };
+    let result = (latest.outcome != Outcome::Waiting)
+        .then(|| format!("{}: {}", latest.command, t.format_arg(&latest.status)));
     html! {
         <ArrowKeyGroup>
-            <p class="visually-hidden" role="status">
-                if latest.outcome != Outcome::Waiting {
-                    { format!("{}: {}", latest.command, t.format_arg(&latest.status)) }
-                }
-            </p>
+            <Announcement text={result.unwrap_or_default()} />
             <ul class="results" aria-label={t.t(key!("operations-label"))}>
                 for operation in operations.iter() {
                     <Operation key={operation.id.get()} operation={operation.clone()} />

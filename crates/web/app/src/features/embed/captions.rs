@@ -1,6 +1,7 @@
 use std::rc::Rc;
 
 use app_logic::features::embed::{CaptionsView, FigureCaption};
+use ui::Announcement;
 use yew::prelude::*;
 
 use crate::hooks::use_translation;
@@ -15,12 +16,16 @@ pub(super) struct FigureCaptionsProps {
 #[function_component]
 pub(super) fn FigureCaptions(FigureCaptionsProps { view }: &FigureCaptionsProps) -> Html {
     let t = use_translation();
+    let current = view.captions.get(view.current);
+    let transition = view.transition.as_ref().map(|transition| t.translate(transition));
+    let spoken = transition.clone().or_else(|| Some(current?.text.clone()));
     html! {
         <div class="figure__text stage-captions">
-            <p role="status" data-testid="stage-caption">
-                if let Some(transition) = &view.transition {
-                    <span class="muted">{ t.translate(transition) }</span>
-                } else if let Some(caption) = view.captions.get(view.current) {
+            <Announcement text={spoken.unwrap_or_default()} />
+            <p data-testid="stage-caption">
+                if let Some(transition) = transition {
+                    <span class="muted">{ transition }</span>
+                } else if let Some(caption) = current {
                     { caption_text(caption) }
                 }
             </p>

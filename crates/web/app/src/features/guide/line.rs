@@ -6,7 +6,7 @@ use app_logic::{
     text::Message,
 };
 use i18n::{key, message};
-use ui::{Button, IconButton, Variant};
+use ui::{Announcement, Button, IconButton, Variant};
 use yew::prelude::*;
 
 use crate::hooks::{use_dispatch, use_selector, use_translation};
@@ -37,7 +37,8 @@ pub fn GuideLine() -> Html {
                     { t.t(key!("guide-done")) }
                 }
             </span>
-            <b class="guide-line__title" aria-live="polite">{ t.t(title) }</b>
+            <b class="guide-line__title">{ t.t(title) }</b>
+            <Announcement text={t.t(title)} />
             <Button variant={Variant::Primary} test_id="guide-go" disabled_reason={obstacle}
                 onclick={action.ok().map(|msg| dispatch.on(msg)).unwrap_or_default()}>
                 { t.t(key!("guide-go")) }

@@ -4,6 +4,7 @@ mod catalog;
 mod controls;
 mod course_test;
 mod debug;
+mod focus;
 mod learn;
 mod page_link;
 mod panel;

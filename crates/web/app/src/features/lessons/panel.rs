@@ -5,12 +5,13 @@ use std::rc::Rc;
 use app_logic::{features::lessons::LessonMsg, run::Source, text::localize};
 use i18n::{key, message};
 use protocol::lesson::{LessonView, Press, StepState, Text};
-use ui::{Button, Choice, Paragraphs, Select, Translatable, Variant};
+use ui::{Announcement, Button, Choice, Paragraphs, Select, Translatable, Variant};
 use yew::prelude::*;
 
 use super::{
     course_test::CourseTestPanel,
-    question::{Prediction, Question},
+    focus::use_guided_focus,
+    question::{Prediction, Question, spoken_prediction},
     tasks::{OffScript, Tasks},
 };
 use crate::{
@@ -106,18 +107,22 @@ fn Step(StepProps { view }: &StepProps) -> Html {
             body.set_scroll_top(0);
         }
     });
+    use_guided_focus(view, is_off_script);
+    let preparing = t.t(message!("lesson-preparing", step = view.step + 1));
+    let text = localize(&t, &view.text);
+    let feedback = view.prediction.as_ref().map(|answer| spoken_prediction(&t, answer));
+    let spoken = format!("{} {text}", feedback.unwrap_or_default());
     html! {
         <>
+            <Announcement text={if is_preparing { preparing.clone() } else { spoken }} />
             <div class="lesson__body" ref={body} tabindex="0" role="group" data-testid="lesson-step"
                 aria-label={t.t(message!("lesson-step", step = view.step + 1))}
-                data-scrolls="" aria-live="polite" aria-busy={is_preparing.to_string()}
+                data-scrolls="" aria-busy={is_preparing.to_string()}
                 data-step={view.step.to_string()} data-state={state}
                 data-done={view.tasks_done.to_string()}>
                 // The text describes the cluster at the start of the step, so it waits for that.
                 if is_preparing {
-                    <p class="muted" translate="no">
-                        { t.t(message!("lesson-preparing", step = view.step + 1)) }
-                    </p>
+                    <p class="muted" translate="no">{ preparing }</p>
                 } else {
                     <Translatable {version}>
                         if let Some(answer) = &view.prediction {
@@ -126,7 +131,7 @@ fn Step(StepProps { view }: &StepProps) -> Html {
                         if view.is_summary() {
                             <h3 class="lesson__heading">{ t.t(key!("lesson-summary")) }</h3>
                         }
-                        <Paragraphs text={localize(&t, &view.text)} />
+                        <Paragraphs {text} />
                         if !view.answers.is_empty() {
                             <Question {view} />
                         }
@@ -139,7 +144,8 @@ fn Step(StepProps { view }: &StepProps) -> Html {
             if is_off_script {
                 <OffScript {view} />
             } else if !is_preparing && !view.tasks.is_empty() {
-                <Tasks {view} />
+                // A screen reader would not notice a new task on a reused button.
+                <Tasks key={view.step} {view} />
             }
         </>
     }
@@ -186,8 +192,7 @@ fn Navigation(StepProps { view }: &StepProps) -> Html {
         })
         .collect();
     let go = |step| LessonMsg::Press(Press::Go(step));
-    let is_unanswered = !view.answers.is_empty() && view.chosen.is_none();
-    let is_open = is_unanswered || view.tasks_done < view.tasks.len();
+    let is_open = view.is_unanswered() || view.tasks_done < view.tasks.len();
     // The second half of a double click on *Next* would land on *Skip*.
     let onnext = {
         let dispatch = dispatch.clone();

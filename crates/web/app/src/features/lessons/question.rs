@@ -1,13 +1,13 @@
 //! The question of a step, and the reader's prediction.
 
 use app_logic::{features::lessons::LessonMsg, text::localize};
-use i18n::key;
+use i18n::{Key, key};
 use protocol::lesson::{Answer, Press};
 use ui::{Icon, RichText};
 use yew::prelude::*;
 
 use super::panel::StepProps;
-use crate::hooks::{use_dispatch, use_translation};
+use crate::hooks::{Translator, use_dispatch, use_translation};
 
 /// The possible answers. Nothing here says which one is right, because the experiment does.
 #[function_component]
@@ -52,6 +52,16 @@ pub(super) fn Prediction(PredictionProps { answer }: &PredictionProps) -> Html {
     }
 }
 
+/// What a screen reader says about the prediction, because it does not announce the mark.
+pub(super) fn spoken_prediction(t: &Translator, answer: &Answer) -> String {
+    let label = t.t(key!("lesson-prediction"));
+    format!("{label} {}. {}", t.t(verdict(answer.correct)), localize(t, &answer.feedback))
+}
+
+const fn verdict(is_correct: bool) -> Key {
+    if is_correct { key!("lesson-right") } else { key!("lesson-wrong") }
+}
+
 const fn mark_class(answer: &Answer) -> &'static str {
     if answer.correct { "answer--right" } else { "answer--wrong" }
 }
@@ -65,12 +75,7 @@ struct MarkProps {
 fn Mark(props: &MarkProps) -> Html {
     let t = use_translation();
     html! {
-        <span class="answer__mark" role="img"
-            aria-label={t.t(if props.is_correct {
-                key!("lesson-right")
-            } else {
-                key!("lesson-wrong")
-            })}>
+        <span class="answer__mark" role="img" aria-label={t.t(verdict(props.is_correct))}>
             <Icon name={if props.is_correct { "check" } else { "x" }} />
         </span>
     }

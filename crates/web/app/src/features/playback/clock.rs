@@ -8,7 +8,7 @@ use app_logic::{
     },
 };
 use i18n::{key, message};
-use ui::Icon;
+use ui::{Announcement, Icon};
 use yew::prelude::*;
 
 use crate::hooks::{use_selector, use_translation};
@@ -45,9 +45,8 @@ pub fn RunStatus() -> Html {
         playback::RunStatus::Stopped => key!("run-status-stopped"),
     };
     html! {
-        <span class="visually-hidden" role="status" data-testid="live-pill"
-            data-state={status.name()}>
-            { t.t(label) }
+        <span class="contents" data-testid="live-pill" data-state={status.name()}>
+            <Announcement text={t.t(label)} />
         </span>
     }
 }

@@ -4,6 +4,7 @@ use app_logic::{
 };
 use i18n::{key, message};
 use types::time::VirtualTime;
+use ui::browser;
 use web_sys::Element;
 use yew::prelude::*;
 
@@ -29,6 +30,7 @@ pub(super) fn RunScrubber(RunScrubberProps { ondrag }: &RunScrubberProps) -> Htm
     let dispatch = use_dispatch();
     let node = use_node_ref();
     let scrubber = use_selector(Scrubber::new);
+    let is_running = *use_selector(|page| page.session.is_running());
     let seek = dispatch.callback(PlayerMsg::Scrub);
 
     let onpointermove = {
@@ -66,13 +68,18 @@ pub(super) fn RunScrubber(RunScrubberProps { ondrag }: &RunScrubberProps) -> Htm
     let span = |begin, end| {
         format!("{}; right: {}%", left(begin), px(100.0 - 100.0 * scrubber.position(end)))
     };
-    let value_text =
-        t.t(message!("scrubber-value", now = seconds(scrubber.now), end = seconds(scrubber.end)));
+    // A screen reader speaks every change of a focused slider, so time must not change its value.
+    let spoken = use_mut_ref(|| scrubber.clone());
+    if !is_running || browser::focused_element() != node.cast() {
+        spoken.replace(scrubber.clone());
+    }
+    let Scrubber { begin, now, end, .. } = **spoken.borrow();
+    let value_text = t.t(message!("scrubber-value", now = seconds(now), end = seconds(end)));
     html! {
         <div ref={node} class="scrubber" role="slider" tabindex="0" data-testid="scrubber"
             aria-label={t.t(key!("scrubber-label"))} aria-valuetext={value_text}
-            aria-valuemin={seconds(scrubber.begin)} aria-valuemax={seconds(scrubber.end)}
-            aria-valuenow={seconds(scrubber.now)} {onpointerdown} {onpointermove} {onkeydown}
+            aria-valuemin={seconds(begin)} aria-valuemax={seconds(end)}
+            aria-valuenow={seconds(now)} {onpointerdown} {onpointermove} {onkeydown}
             onlostpointercapture={ondrag.reform(|_| false)}>
             if let Some(at) = scrubber.reloaded_at {
                 <span class="scrubber__segment scrubber__segment--unknown"

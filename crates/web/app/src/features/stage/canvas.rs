@@ -62,9 +62,18 @@ pub(super) fn MotionCanvas(props: &MotionCanvasProps) -> Html {
         let inputs = (props.layout.clone(), t, appearance, is_dark, pixel_ratio);
         use_effect_with(inputs, move |(layout, t, ..)| {
             animation.borrow_mut().translator = t.clone();
-            let canvas = canvas.cast::<HtmlCanvasElement>();
-            animation.borrow_mut().painter = canvas.and_then(|canvas| Painter::new(canvas, layout));
-            draw(&animation);
+            let canvas = canvas.cast::<HtmlCanvasElement>().expect("the canvas is mounted");
+            let start = {
+                let (canvas, layout) = (canvas.clone(), layout.clone());
+                move || {
+                    animation.borrow_mut().painter = Painter::new(canvas.clone(), &layout);
+                    draw(&animation);
+                }
+            };
+            start();
+            // When the browser's graphics process restarts, the context loses its scale and styles.
+            let listener = EventListener::new(&canvas, "contextrestored", move |_| start());
+            move || drop(listener)
         });
     }
     {
