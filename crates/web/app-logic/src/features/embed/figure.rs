@@ -16,6 +16,13 @@ use crate::{
 /// A figure with a longer log shows only the terms, so that all entries stay visible.
 const MAX_LABELED_ENTRIES: usize = 8;
 
+/// Whether a figure has room only for the terms of the displayed entries.
+#[must_use]
+pub fn has_long_logs(page: &Page) -> bool {
+    let mut stores = page.session.frame().into_iter().flat_map(|frame| &frame.stores);
+    stores.any(|store| store.entries.len() > MAX_LABELED_ENTRIES)
+}
+
 /// The parts of a figure, as chosen by its URL and its scenario file.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Figure {
@@ -57,7 +64,6 @@ impl Figure {
             let is_in_file = stages.any(|stage| stage.panel == Some(panel));
             options.parts.is_empty() && (is_in_file || page.session.needs_panel(panel))
         };
-        let mut stores = page.session.frame().into_iter().flat_map(|frame| &frame.stores);
         // The report of a failed check is in the side panel.
         let shows_report = page.side_panel.tab == Some(Tab::Checks) && checks::has_report(page);
         let can_step = options.parts.is_empty() && !has_challenge
@@ -76,7 +82,7 @@ impl Figure {
             has_check_status: !has_challenge && !shows_lesson(page) && checks::has_violation(page),
             has_stage: options.shows(Part::Stage) || options.shows(Part::Map),
             has_logs: options.shows(Part::Log) && !needs(Panel::Map) && !needs(Panel::Timeline),
-            has_long_logs: stores.any(|store| store.entries.len() > MAX_LABELED_ENTRIES),
+            has_long_logs: has_long_logs(page),
             has_data: options.shows(Part::Data) || needs(Panel::Data),
             has_timeline: options.shows(Part::Timeline) || needs(Panel::Timeline),
             has_toolbar: options.shows(Part::Operations) || page.session.invites_action(),

@@ -7,7 +7,7 @@ mod update;
 
 pub use self::{
     captions::{CaptionsView, FigureCaption},
-    figure::{Figure, FullPage, reset_figure},
+    figure::{Figure, FullPage, has_long_logs, reset_figure},
     update::HostMsg,
 };
 use crate::features::embed::host::RateLimiter;

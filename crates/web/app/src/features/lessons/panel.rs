@@ -5,7 +5,7 @@ use std::rc::Rc;
 use app_logic::{features::lessons::LessonMsg, run::Source, text::localize};
 use i18n::{key, message};
 use protocol::lesson::{LessonView, Press, StepState, Text};
-use ui::{Announcement, Button, Choice, Paragraphs, Select, Translatable, Variant};
+use ui::{Announcement, Button, Choice, Paragraphs, Select, Translatable, Variant, browser};
 use yew::prelude::*;
 
 use super::{
@@ -191,6 +191,12 @@ fn Navigation(StepProps { view }: &StepProps) -> Html {
             label: t.t(message!("course-step", step = step + 1, steps = view.steps)).into(),
         })
         .collect();
+    // In Firefox, Orca goes to a list whose value changes. A new list leaves it at the focus.
+    let list_key = use_mut_ref(|| view.step);
+    if browser::focused_element().is_none_or(|control| control.tag_name() != "SELECT") {
+        list_key.replace(view.step);
+    }
+    let list_key = *list_key.borrow();
     let go = |step| LessonMsg::Press(Press::Go(step));
     let is_open = view.is_unanswered() || view.tasks_done < view.tasks.len();
     // The second half of a double click on *Next* would land on *Skip*.
@@ -208,8 +214,8 @@ fn Navigation(StepProps { view }: &StepProps) -> Html {
                 onclick={dispatch.on(go(view.step.saturating_sub(1)))}>
                 { t.t(key!("lesson-back")) }
             </Button>
-            <Select class="lesson__counter" test_id="lesson-steps" label={t.t(key!("lesson-steps"))}
-                options={steps} value={view.step.to_string()}
+            <Select key={list_key} class="lesson__counter" test_id="lesson-steps"
+                label={t.t(key!("lesson-steps"))} options={steps} value={view.step.to_string()}
                 onchange={dispatch.callback(move |step: String| go(step.parse().unwrap_or(0)))} />
             if !view.is_summary() {
                 <Button test_id="lesson-next" disabled={view.state == StepState::Preparing}

@@ -2,7 +2,7 @@
 
 use app_logic::{
     Msg,
-    features::{playback::Heading, presenter::PresenterMsg},
+    features::{embed, playback::Heading, presenter::PresenterMsg},
 };
 use i18n::key;
 use ui::IconButton;
@@ -27,6 +27,8 @@ pub fn PresenterPage() -> Html {
     let dispatch = use_dispatch();
     let is_loading = *use_selector(|page| page.session.is_opening_run());
     let has_load = *use_selector(|page| !page.session.history().timeline.load_samples().is_empty());
+    let compact =
+        *use_selector(|page| page.session.has_authored_waypoints() && embed::has_long_logs(page));
     let heading = use_selector(Heading::new);
     let title = (*heading).as_ref().map(|heading| t.format_arg(&heading.title));
     let present = |action| dispatch.on(Msg::Presenter(action));
@@ -40,7 +42,7 @@ pub fn PresenterPage() -> Html {
                 if has_load {
                     <Timeline />
                 } else {
-                    <Logs />
+                    <Logs {compact} />
                 }
             </div>
             <footer class="presenter__controls">
