@@ -8,11 +8,12 @@ use types::raft::{
     TransferEnd,
 };
 
+use crate::Bug;
 use crate::error::{ConfChangeError, ProposeError};
 use crate::membership::{Membership, VoterSets};
 use crate::peer::Peer;
 use crate::progress::Progress;
-use crate::rules::{ChangeCheck, MemberKind};
+use crate::rules::ChangeCheck;
 
 /// Decodes the membership change in `entry`. Returns `None` if the entry is of another kind or
 /// cannot be decoded.
@@ -85,15 +86,14 @@ impl Peer {
         }
     }
 
-    /// Returns the voter sets that `member` counts toward. A learner counts toward none, unless a
-    /// bug is injected.
+    /// Returns the voter sets that `member` counts toward. A learner counts toward none (thesis,
+    /// section 4.2.1).
     pub(crate) fn voter_sets_of(&self, member: PeerId) -> VoterSets {
-        let voter_sets = self.membership.voter_sets(member);
-        let is_voter = voter_sets.incoming || voter_sets.outgoing;
-        let is_learner = !is_voter && self.membership.contains(member);
-        let is_counted_learner =
-            is_learner && (self.rules.counts_toward_quorum)(MemberKind::Learner);
-        VoterSets { incoming: voter_sets.incoming || is_counted_learner, ..voter_sets }
+        let mut voter_sets = self.membership.voter_sets(member);
+        if self.rules.injects(Bug::LearnersCountedInQuorum) {
+            voter_sets.incoming |= !voter_sets.outgoing && self.membership.contains(member);
+        }
+        voter_sets
     }
 
     pub(crate) fn new_progress(&self, member: PeerId, next: LogIndex) -> Progress {

@@ -4,8 +4,8 @@
 use bytes::Bytes;
 use types::id::{MAX_SAFE, PeerId};
 use types::raft::{
-    CommitEvidence, EntryKind, JointCount, LogIndex, LogPosition, Message, MessageBody, RaftFact,
-    Role, RoleReason, Term, VoteVerdict,
+    CommitEvidence, EntryKind, JointCount, LogIndex, LogPosition, MessageBody, RaftFact, Role,
+    RoleReason, Term, VoteVerdict,
 };
 
 use crate::peer::Peer;
@@ -98,7 +98,7 @@ impl Peer {
     }
 
     /// Records a vote, ignoring duplicates. The election ends as soon as its result is decided.
-    fn count_vote(&mut self, voter: PeerId, granted: bool) {
+    pub(crate) fn count_vote(&mut self, voter: PeerId, granted: bool) {
         assert!(!self.is_leader(), "leader {} cannot count the vote of {voter}", self.id);
         if self.votes.contains_key(&voter) || !self.membership.is_voter(voter) {
             return;
@@ -296,17 +296,6 @@ impl Peer {
             vote: self.hard_state.vote,
             leader: self.leader,
             own_last: self.log.last(),
-        }
-    }
-
-    /// Handles a vote from an earlier term, which is counted only if a bug is injected (see
-    /// [`is_vote_current`](crate::rules::is_vote_current)).
-    pub(crate) fn count_stale_vote(&mut self, message: &Message) {
-        if let MessageBody::RequestVoteResponse { granted: true, .. } = message.body
-            && (self.rules.is_vote_current)(message.term, self.term())
-            && matches!(self.role, Role::Candidate | Role::Follower)
-        {
-            self.count_vote(message.from, true);
         }
     }
 

@@ -138,7 +138,8 @@ pub enum StepError {
         /// The leader's last index.
         last: LogIndex,
     },
-    /// An injected bug simulates a panic. The host must stop the peer.
+    /// An injected bug simulates a panic, because a real one would abort every store that shares a
+    /// WebAssembly instance. The host must stop the peer.
     #[error("panic: {message}")]
     Panic { message: &'static str },
 }

@@ -413,6 +413,7 @@ impl RawNode {
 
     fn max_apply_index(&self) -> LogIndex {
         let log = &self.peer.log;
+        // Only an injected bug can take the rule's result beyond the end of the log.
         (self.peer.rules.max_apply_index)(self.peer.hard_state.commit, log.persisted())
             .min(log.last_index())
     }

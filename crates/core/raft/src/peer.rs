@@ -305,7 +305,9 @@ impl Peer {
     pub(crate) fn step(&mut self, message: Message) -> Result<(), StepError> {
         self.validate_message(&message)?;
         if message.term < self.term() {
-            self.count_stale_vote(&message);
+            if self.rules.injects(Bug::StaleVotesCounted) {
+                self.count_stale_vote(&message);
+            }
             self.respond_to_stale_message(&message);
             return Ok(());
         }
@@ -504,15 +506,15 @@ impl Peer {
         );
         let old_role = self.role;
         let old_leader = self.leader;
-        let old_term = self.term();
+        let is_new_term = term > self.term();
         self.end_transfer(TransferEnd::Deposed);
         self.enter_term(term);
-        if old_role == Role::Leader && term > old_term {
-            self.send_after_stepping_down(old_term);
+        if self.rules.injects(Bug::AppendAfterStepDown) && self.is_leader() && is_new_term {
+            self.send_after_stepping_down();
         }
         self.role = Role::Follower;
         self.leader = leader;
-        if term == old_term || !(self.rules.is_vote_current)(old_term, term) {
+        if !(self.rules.injects(Bug::StaleVotesCounted) && is_new_term) {
             self.votes.clear();
         }
         self.followers.clear();

@@ -7,6 +7,7 @@ use serde::Serialize;
 use types::id::PeerId;
 use types::raft::{LogIndex, MessageBody, RaftFact, ReadEvidence, ReadId};
 
+use crate::Bug;
 use crate::config::Lease;
 use crate::error::ReadError;
 use crate::peer::Peer;
@@ -156,16 +157,21 @@ impl Peer {
     fn confirm_or_queue_read(&mut self, from: PeerId, id: ReadId) {
         self.assert_leader("confirm a read");
         let index = self.hard_state.commit;
-        let check = LeaseCheck {
+        let mut check = LeaseCheck {
             now_us: self.clock_us,
             until_us: self.reads.lease_until_us,
-            margin_us: self.config.lease.map_or(0, |lease| lease.refusal_us - lease.duration_us),
             is_given_up: self.reads.is_lease_released,
         };
+        if self.rules.injects(Bug::LeaseIgnoresClockDrift)
+            && let Some(lease) = self.config.lease
+        {
+            let margin_us = lease.refusal_us - lease.duration_us;
+            check.until_us = check.until_us.map(|us| us.saturating_add(margin_us));
+        }
         if self.config.lease.is_some() && (self.rules.holds_lease)(&check) {
             let evidence = ReadEvidence::Lease {
                 now_us: check.now_us,
-                until_us: check.until_us.unwrap_or_default(),
+                until_us: self.reads.lease_until_us.unwrap_or_default(),
             };
             self.confirm_read(from, id, index, |_| evidence);
         } else {

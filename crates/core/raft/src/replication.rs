@@ -10,7 +10,7 @@ use types::{
 };
 
 use crate::{
-    StepError,
+    Bug, StepError,
     error::ProposeError,
     membership::VoterSets,
     peer::Peer,
@@ -70,7 +70,7 @@ impl Peer {
 
     /// Sends an append to `self.followers[at]`, or requests a snapshot if the preceding entry has
     /// been compacted.
-    fn send_append(&mut self, at: usize, with_entries: bool) {
+    pub(crate) fn send_append(&mut self, at: usize, with_entries: bool) {
         self.assert_leader("send an append");
         let follower = &self.followers[at];
         self.assert_progress_within_log(follower);
@@ -230,18 +230,6 @@ impl Peer {
     pub(crate) fn request_appends(&mut self) {
         for follower in &mut self.followers {
             follower.request_append();
-        }
-    }
-
-    /// A hook for bug injection that makes a deposed leader keep sending entries. With the correct
-    /// rules, it does nothing.
-    pub(crate) fn send_after_stepping_down(&mut self, leader_term: Term) {
-        if (self.rules.may_send_entries)(leader_term, self.term()) {
-            for at in 0..self.followers.len() {
-                let follower = &self.followers[at];
-                self.followers[at] = self.new_progress(follower.id(), follower.matched().next());
-                self.send_append(at, true);
-            }
         }
     }
 
@@ -419,11 +407,15 @@ impl Peer {
         leader_commit: LogIndex,
     ) -> Result<(), StepError> {
         self.on_leader_contact(from);
-        let verdict = (self.rules.check_log_consistency)(&PrevCheck {
-            prev,
-            own_term: self.log.term(prev.index),
-            truncated: self.log.truncated().index,
-        });
+        let own_term = self.log.term(prev.index);
+        let truncated = self.log.truncated().index;
+        if self.rules.injects(Bug::PrevIndexUnderflow) && prev.index <= truncated {
+            return Err(StepError::Panic { message: "index out of range" });
+        }
+        if self.rules.injects(Bug::PanicOnMissingEntry) && own_term.is_none() {
+            return Err(StepError::Panic { message: "the entry is unavailable" });
+        }
+        let verdict = (self.rules.check_log_consistency)(&PrevCheck { prev, own_term, truncated });
         let result = match verdict {
             PrevVerdict::Matches => {
                 let end = prev.index.plus(entries.len() as u64);
@@ -432,7 +424,6 @@ impl Peer {
                 // Entries after `end` may differ from the leader's.
                 AppendResult::Matched { index: end }
             }
-            PrevVerdict::Panic(message) => return Err(StepError::Panic { message }),
             PrevVerdict::Behind => AppendResult::Matched { index: self.hard_state.commit },
             PrevVerdict::Missing | PrevVerdict::Conflict { .. } => {
                 self.report_fact(|peer| RaftFact::AppendRefused {
@@ -490,7 +481,10 @@ impl Peer {
 
     fn update_follower_commit(&mut self, leader_commit: LogIndex, end: LogIndex) {
         let last = self.log.last_index();
-        let to = (self.rules.follower_commit_index)(leader_commit, end, last);
+        let mut to = (self.rules.follower_commit_index)(leader_commit, end);
+        if self.rules.injects(Bug::FollowerCommitsLastIndex) {
+            to = leader_commit.min(last);
+        }
         if to > self.hard_state.commit {
             if self.is_bug_free() {
                 assert!(to <= last, "{} commits {to}, but its log ends at {last}", self.id);

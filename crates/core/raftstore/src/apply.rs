@@ -9,7 +9,7 @@ use types::store::{
 use crate::{
     Bug,
     data::Data,
-    rules::{Rules, ScanCheck},
+    rules::Rules,
     sessions::{SessionLookup, Sessions},
 };
 
@@ -156,8 +156,12 @@ fn scan_result(
     start: &Bytes,
     mut pairs: Vec<(Bytes, Bytes)>,
 ) -> CommandResult {
-    let region_start = &region.start;
-    pairs.retain(|(key, _)| (rules.is_in_scan)(&ScanCheck { key, start, region_start }));
+    if rules.injects(Bug::ScanSkipsStartKey) {
+        pairs.retain(|(key, _)| key > start);
+    }
+    if rules.injects(Bug::ScanOnlyInFirstRegion) && !region.start.is_empty() {
+        pairs.clear();
+    }
     CommandResult::Scan { pairs }
 }
 

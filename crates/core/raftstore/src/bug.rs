@@ -8,6 +8,14 @@ pub enum Bug {
     KeyRangeNotCheckedOnApply,
     /// A session does not record results, so a retry is executed again.
     SessionResultsNotRecorded,
+    /// A client gets no reply when its request is applied.
+    ResultsNotSent,
+    /// A client gets no reply when its request is overwritten.
+    StaleCommandNotReported,
+    /// A scan treats its start key as exclusive.
+    ScanSkipsStartKey,
+    /// A scan returns nothing from any region but the first.
+    ScanOnlyInFirstRegion,
     /// Installing a snapshot advances the applied index, but drops the data.
     SnapshotWithoutData,
     /// Neighboring entries are swapped, as if two goroutines applied them.
@@ -20,6 +28,12 @@ pub enum Bug {
     ConfVerAlwaysIncremented,
     /// Followers skip membership changes.
     ConfChangeAppliedOnlyOnLeader,
+    /// Each store assigns a split's new peer IDs in another order, as if it iterated a hash map.
+    SplitPeerOrderInconsistent,
+    /// A store asks to roll back a merge just because it does not lead the target.
+    MergeRolledBackWithoutProof,
+    /// A size limit of zero compacts the log, although it means that there is no limit.
+    UnlimitedLogCompacted,
     /// A newly initialized peer is missing from the store's range map.
     RegionRangeNotRegistered,
     /// A destroyed peer leaves its applied index to the next peer.

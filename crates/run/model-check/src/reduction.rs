@@ -4,7 +4,7 @@
 //! in flight. Dropping a message is always a legal step, so a mistake here could hide a violation,
 //! but could not cause a false one.
 
-use raft::Rules;
+use raft::{Bug, Rules};
 use types::raft::{Message, MessageBody, Role, Term};
 
 use crate::host::Host;
@@ -28,7 +28,7 @@ pub(crate) fn is_obsolete(
     let role = recipient.node.role();
     match message.body {
         MessageBody::RequestVoteResponse { granted: true, .. } => {
-            let counts_stale_votes = (rules.is_vote_current)(message.term, message.term.next());
+            let counts_stale_votes = rules.injects(Bug::StaleVotesCounted);
             !counts_stale_votes && (is_stale || role != Role::Candidate)
         }
         MessageBody::AppendResponse { .. } | MessageBody::HeartbeatResponse { .. } => {

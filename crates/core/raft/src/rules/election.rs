@@ -97,14 +97,6 @@ pub fn is_own_vote_durable(current: HardState, durable: HardState) -> bool {
     durable.term == current.term && durable.vote == current.vote
 }
 
-/// Whether a vote cast in `vote_term` counts for a candidate in term `own`. A vote from an earlier
-/// term does not, because the voter may since have voted for another candidate (paper, section
-/// 5.2).
-#[must_use]
-pub fn is_vote_current(vote_term: Term, own: Term) -> bool {
-    vote_term == own
-}
-
 /// The initial `next` index of each follower when the new leader's log ends at `last` (paper,
 /// figure 2). It must be reinitialized after every election.
 #[must_use]

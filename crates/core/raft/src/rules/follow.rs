@@ -25,9 +25,6 @@ pub enum PrevVerdict {
     Missing,
     /// The local entry at `prev.index` has a different term.
     Conflict { own: Term },
-    /// The check panics with this message. Only injected bugs return this, because a real panic
-    /// would abort every store that shares a WebAssembly instance.
-    Panic(&'static str),
 }
 
 /// Checks whether this peer's log contains the entry `prev`, which precedes the entries of an
@@ -84,11 +81,7 @@ pub fn decide_log_splice(check: &SpliceCheck) -> Splice {
 /// last index in the message (paper, figure 2, AppendEntries, rule 5). Later entries in the
 /// follower's log may differ from the leader's.
 #[must_use]
-pub fn follower_commit_index(
-    leader_commit: LogIndex,
-    message_end: LogIndex,
-    _last: LogIndex,
-) -> LogIndex {
+pub fn follower_commit_index(leader_commit: LogIndex, message_end: LogIndex) -> LogIndex {
     leader_commit.min(message_end)
 }
 

@@ -4,13 +4,6 @@
 use types::id::PeerId;
 use types::raft::{LogIndex, Term};
 
-/// Whether a peer that was the leader in `leader_term` may still send entries when its current term
-/// is `own`. Only the leader of the current term may send entries (paper, section 5.2).
-#[must_use]
-pub fn may_send_entries(leader_term: Term, own: Term) -> bool {
-    leader_term == own
-}
-
 /// The input of [`next_index_after_rejection`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct Rejection {

@@ -3,20 +3,6 @@
 use types::id::PeerId;
 use types::raft::{ConfState, LogIndex};
 
-/// Whether a member of the group votes (thesis, section 4.2.1).
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum MemberKind {
-    Voter,
-    /// Receives the log but does not vote.
-    Learner,
-}
-
-/// Whether a member counts toward a quorum. Learners do not (thesis, section 4.2.1).
-#[must_use]
-pub fn counts_toward_quorum(kind: MemberKind) -> bool {
-    kind == MemberKind::Voter
-}
-
 /// The input of [`may_propose_conf_change`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct ChangeCheck {

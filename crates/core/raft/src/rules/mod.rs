@@ -43,13 +43,11 @@ pub struct Rules {
     pub vote_result: fn(usize, usize, usize) -> VoteResult,
     pub joint_vote_result: fn(VoteResult, VoteResult) -> VoteResult,
     pub is_own_vote_durable: fn(HardState, HardState) -> bool,
-    pub is_vote_current: fn(Term, Term) -> bool,
     pub passes_quorum_check: fn(VoteResult) -> bool,
-    pub may_send_entries: fn(Term, Term) -> bool,
     pub initial_next_index: fn(LogIndex) -> LogIndex,
     pub check_log_consistency: fn(&PrevCheck) -> PrevVerdict,
     pub decide_log_splice: fn(&SpliceCheck) -> Splice,
-    pub follower_commit_index: fn(LogIndex, LogIndex, LogIndex) -> LogIndex,
+    pub follower_commit_index: fn(LogIndex, LogIndex) -> LogIndex,
     pub decide_snapshot_restore: fn(&SnapshotCheck) -> SnapshotVerdict,
     pub next_index_after_rejection: fn(&Rejection) -> LogIndex,
     pub quorum_index: fn(&mut [LogIndex]) -> LogIndex,
@@ -59,7 +57,6 @@ pub struct Rules {
     pub needs_retransmission: fn(&RepairCheck) -> bool,
     pub may_propose: fn(Option<PeerId>) -> bool,
     pub may_send_timeout_now: fn(LogIndex, LogIndex) -> bool,
-    pub counts_toward_quorum: fn(MemberKind) -> bool,
     pub may_propose_conf_change: fn(&ChangeCheck) -> bool,
     pub membership_at_startup: fn(Option<ConfState>, Vec<PeerId>) -> ConfState,
     pub may_serve_reads: fn(Option<Term>, Term) -> bool,
@@ -72,7 +69,8 @@ pub struct Rules {
 
 impl Rules {
     /// Whether the fail point `bug` is active. Never true in a correct peer.
-    pub(crate) fn injects(&self, bug: Bug) -> bool {
+    #[must_use]
+    pub fn injects(&self, bug: Bug) -> bool {
         self.bugs.contains(&bug)
     }
 }
@@ -90,9 +88,7 @@ pub static CORRECT: Rules = Rules {
     vote_result: quorum::vote_result,
     joint_vote_result: quorum::joint_vote_result,
     is_own_vote_durable,
-    is_vote_current,
     passes_quorum_check,
-    may_send_entries,
     initial_next_index,
     check_log_consistency,
     decide_log_splice,
@@ -106,7 +102,6 @@ pub static CORRECT: Rules = Rules {
     needs_retransmission,
     may_propose,
     may_send_timeout_now,
-    counts_toward_quorum,
     may_propose_conf_change,
     membership_at_startup,
     may_serve_reads,

@@ -23,8 +23,6 @@ pub struct LeaseCheck {
     pub now_us: u64,
     /// The lease expiry time, or `None` until a quorum has acknowledged a heartbeat round.
     pub until_us: Option<u64>,
-    /// How long after `until_us` the voters still withhold their votes, assuming no clock drift.
-    pub margin_us: u64,
     /// Whether the leader sent `TimeoutNow` in this term. The transferee may be elected before the
     /// lease expires.
     pub is_given_up: bool,

@@ -30,13 +30,6 @@ fn vote_is_cleared_only_by_a_new_term() {
 }
 
 #[test]
-fn stale_votes_are_ignored_and_deposed_leader_cannot_send() {
-    let (older, own) = (Term::new(3), Term::new(4));
-    assert!(is_vote_current(own, own) && !is_vote_current(older, own));
-    assert!(may_send_entries(own, own) && !may_send_entries(older, own));
-}
-
-#[test]
 fn own_vote_counts_only_after_hard_state_is_persisted() {
     let current = hard_state(4, 1, 9);
     assert!(is_own_vote_durable(current, hard_state(4, 1, 0)));
@@ -133,10 +126,4 @@ fn only_stale_requests_get_a_response() {
 #[test]
 fn transfer_blocks_proposals() {
     assert!(may_propose(None) && !may_propose(Some(PeerId::new(2))));
-}
-
-#[test]
-fn only_voters_count_toward_quorum() {
-    assert!(counts_toward_quorum(MemberKind::Voter));
-    assert!(!counts_toward_quorum(MemberKind::Learner));
 }

@@ -2,7 +2,7 @@
 
 use bytes::Bytes;
 use raft::progress::ProgressState;
-use raft::{CORRECT, ProposeError, Restored, Rules};
+use raft::{Bug, CORRECT, ProposeError, Restored, Rules};
 use raft::{Limits, RawNode};
 use types::raft::{AppendResult, HardState, LogIndex, MessageBody, MessageKind, Role};
 
@@ -532,8 +532,8 @@ fn follower_behind_compacted_log_gets_no_appends() {
 }
 
 #[test]
-fn injected_rule_makes_deposed_leader_send_entries() {
-    static ANY_TERM: Rules = Rules { may_send_entries: |_, _| true, ..CORRECT };
+fn injected_bug_makes_deposed_leader_send_entries() {
+    static ANY_TERM: Rules = Rules { bugs: &[Bug::AppendAfterStepDown], ..CORRECT };
     let mut node = idle_leader();
     node.set_rules(&ANY_TERM);
     node.step(message(3, 1, 2, heartbeat(0))).expect("step failed");
@@ -543,8 +543,8 @@ fn injected_rule_makes_deposed_leader_send_entries() {
 }
 
 #[test]
-fn deposed_leader_sends_appends_only_with_injected_rule() {
-    static KEEPS_SENDING: Rules = Rules { may_send_entries: |_, _| true, ..CORRECT };
+fn deposed_leader_sends_appends_only_with_injected_bug() {
+    static KEEPS_SENDING: Rules = Rules { bugs: &[Bug::AppendAfterStepDown], ..CORRECT };
     for (rules, appends) in [(&CORRECT, 0), (&KEEPS_SENDING, 2)] {
         let mut group = group_with_rules(3, rules);
         group.campaign(1);

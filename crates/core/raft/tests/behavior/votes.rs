@@ -1,6 +1,6 @@
 //! Tests for the voting rules (paper, sections 5.2 and 5.4.1).
 
-use raft::{CORRECT, RawNode, Restored, Rules};
+use raft::{Bug, CORRECT, RawNode, Restored, Rules};
 use types::raft::{LogPosition, Role};
 
 use super::group::{drain_outputs, elect_leader};
@@ -167,8 +167,8 @@ fn injected_rule_replaces_correct_rule() {
 }
 
 #[test]
-fn injected_rule_counts_vote_from_earlier_campaign() {
-    static ANY_TERM: Rules = Rules { is_vote_current: |_, _| true, ..CORRECT };
+fn injected_bug_counts_vote_from_earlier_campaign() {
+    static ANY_TERM: Rules = Rules { bugs: &[Bug::StaleVotesCounted], ..CORRECT };
     let mut node = new_node(1, 3, Restored::default());
     node.set_rules(&ANY_TERM);
     node.campaign();
@@ -179,8 +179,8 @@ fn injected_rule_counts_vote_from_earlier_campaign() {
 }
 
 #[test]
-fn injected_rule_keeps_votes_while_following_later_leader() {
-    static ANY_TERM: Rules = Rules { is_vote_current: |_, _| true, ..CORRECT };
+fn injected_bug_keeps_votes_while_following_later_leader() {
+    static ANY_TERM: Rules = Rules { bugs: &[Bug::StaleVotesCounted], ..CORRECT };
     let mut node = new_node(1, 3, Restored::default());
     node.set_rules(&ANY_TERM);
     node.campaign();

@@ -1,6 +1,6 @@
 //! Tests for learners, which are non-voting members (thesis, section 4.2.1).
 
-use raft::{CORRECT, RawNode, Restored, Rules, TransferError};
+use raft::{Bug, CORRECT, RawNode, Restored, Rules, TransferError};
 use types::raft::{ConfState, MessageBody, Role};
 
 use crate::harness::{
@@ -59,7 +59,7 @@ fn learner_ack_does_not_count_toward_commit() {
 /// The injected bug adds learner 4 to the incoming voters, but not outgoing voter 3.
 #[test]
 fn injected_quorum_rule_affects_only_learners() {
-    static COUNTS_LEARNERS: Rules = Rules { counts_toward_quorum: |_| true, ..CORRECT };
+    static COUNTS_LEARNERS: Rules = Rules { bugs: &[Bug::LearnersCountedInQuorum], ..CORRECT };
     for (acks, commit) in [(vec![2], 1), (vec![3], 0), (vec![3, 4], 1)] {
         let restored = Restored {
             conf_state: Some(ConfState {

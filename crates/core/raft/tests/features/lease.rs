@@ -192,16 +192,15 @@ fn refusal_period_only_allows_repeating_same_term_vote() {
 }
 
 #[test]
-fn injected_lease_rule_receives_drift_margin() {
-    static CHECKS_MARGIN: raft::Rules =
-        raft::Rules { holds_lease: |check| check.margin_us == 50_000, ..raft::CORRECT };
-    let mut node =
-        RawNode::with_rules(with_lease(config(1, 3)), Restored::default(), &CHECKS_MARGIN)
-            .expect("failed to start");
-    node.set_clock(LEASE.refusal_us);
-    elect_and_commit(&mut node, &[2, 3]);
-    node.read_index(ReadId(7)).expect("read failed");
-    assert_eq!(drain_readys(&mut node).reads, [read_state(7, 1)]);
+fn injected_bug_extends_lease_by_drift_margin() {
+    static NO_MARGIN: raft::Rules =
+        raft::Rules { bugs: &[raft::Bug::LeaseIgnoresClockDrift], ..raft::CORRECT };
+    let mut node = leader_with_heartbeat_sent_at(5_000_000);
+    node.set_rules(&NO_MARGIN);
+    step(&mut node, 2, 1, heartbeat_response(1, 1, 1));
+    let end_us = 5_000_000 + LEASE.refusal_us;
+    assert!(try_lease_read_at(&mut node, end_us - 1, 7));
+    assert!(!try_lease_read_at(&mut node, end_us, 8));
 }
 
 #[test]

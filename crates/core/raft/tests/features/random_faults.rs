@@ -10,7 +10,7 @@ use std::collections::BTreeMap;
 use std::ops::Range;
 
 use raft::progress::ProgressState;
-use raft::{CORRECT, Config, Lease, Limits, Restored, Rules};
+use raft::{Bug, CORRECT, Config, Lease, Limits, Restored, Rules};
 use rand_core::{Rng as _, SeedableRng};
 use rand_xoshiro::Xoshiro256StarStar;
 use types::id::PeerId;
@@ -458,7 +458,7 @@ mod injected_bugs {
     #[test]
     #[should_panic]
     fn detects_learner_counted_in_quorum() {
-        static RULES: Rules = Rules { counts_toward_quorum: |_| true, ..CORRECT };
+        static RULES: Rules = Rules { bugs: &[Bug::LearnersCountedInQuorum], ..CORRECT };
         search_from_seed(105, &RULES, Preset::TinyKv, |config| config);
     }
 

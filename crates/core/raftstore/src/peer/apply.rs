@@ -151,9 +151,11 @@ impl Peer {
         while let Some((proposed_at, id)) = self.pop_pending_request(at.index) {
             let stale = || Err(ReplyError::StaleCommand { term: at.term });
             let result = match (self.rules.decide_reply)(&ReplyCheck { proposed_at, at }) {
+                ReplyVerdict::Result if self.rules.injects(Bug::ResultsNotSent) => continue,
                 ReplyVerdict::Result => result.cloned().unwrap_or_else(stale),
+                ReplyVerdict::Stale if self.rules.injects(Bug::StaleCommandNotReported) => continue,
                 ReplyVerdict::Stale => stale(),
-                ReplyVerdict::Pending | ReplyVerdict::NoReply => continue,
+                ReplyVerdict::Pending => continue,
             };
             ctx.output.replies.push(Reply { id, result });
         }
@@ -172,10 +174,10 @@ impl Peer {
             return;
         }
         self.replied_term = term;
-        let decide = self.rules.decide_reply;
+        let rules = self.rules;
         self.pending.retain(|proposed_at, id| {
-            let verdict = decide(&ReplyCheck { proposed_at: *proposed_at, at });
-            if verdict == ReplyVerdict::Stale {
+            let verdict = (rules.decide_reply)(&ReplyCheck { proposed_at: *proposed_at, at });
+            if verdict == ReplyVerdict::Stale && !rules.injects(Bug::StaleCommandNotReported) {
                 ctx.reject_request(*id, ReplyError::StaleCommand { term });
             }
             verdict == ReplyVerdict::Pending

@@ -11,6 +11,7 @@ use types::{
 };
 
 use super::{Effect, Peer, PeerContext, decode_proposal};
+use crate::Bug;
 
 /// The factor by which the log may exceed its size limit while a follower catches up after a
 /// snapshot. Applies only when peers compact their logs independently, as in MIT 6.824.
@@ -188,8 +189,7 @@ impl Peer {
     fn maybe_compact_locally(&mut self, ctx: &PeerContext<'_>) {
         let limit = ctx.options.max_raft_state_bytes;
         let log = self.raft.log();
-        // Skip measuring the log if there is no limit.
-        let is_limited = (self.rules.is_log_too_large)(u64::MAX, limit);
+        let is_limited = limit > 0 || self.rules.injects(Bug::UnlimitedLogCompacted);
         if !ctx.options.dialect.own_compaction
             || !is_limited
             || self.applied <= log.truncated().index

@@ -3,12 +3,12 @@
 use types::{
     id::PeerId,
     raft::ConfState,
-    store::{Region, Split},
+    store::{PeerMeta, Region, Split},
     view::RegionChange,
 };
 
 use super::{Child, Effect, Peer, PeerContext};
-use crate::{rows::PeerState, rules::SplitCheck};
+use crate::{Bug, rows::PeerState, rules::SplitCheck};
 
 impl Peer {
     /// Applies a committed split. This region keeps the keys below the split key, and the new
@@ -75,12 +75,20 @@ impl Peer {
             start: split.key.clone(),
             end: self.region.end.clone(),
             epoch,
-            peers: (self.rules.peers_of_new_region)(
-                self.meta.store,
-                &self.region.peers,
-                &split.new_peers,
-            ),
+            peers: self.child_peers(split),
         }
+    }
+
+    /// Assigns the new peer IDs in the order of this region's peers, which is the same on every
+    /// store.
+    fn child_peers(&self, split: &Split) -> Vec<PeerMeta> {
+        let mut ids = split.new_peers.clone();
+        if self.rules.injects(Bug::SplitPeerOrderInconsistent) {
+            let store = usize::try_from(self.meta.store.get()).unwrap_or_default();
+            ids.rotate_left(store % split.new_peers.len().max(1));
+        }
+        let stores = self.region.peers.iter().map(|peer| peer.store);
+        ids.into_iter().zip(stores).map(|(id, store)| PeerMeta { id, store }).collect()
     }
 
     fn child_conf_state(&self, split: &Split) -> ConfState {

@@ -2,23 +2,6 @@
 
 use types::raft::{LogIndex, LogPosition};
 
-/// The input of [`is_in_scan`].
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub struct ScanCheck<'a> {
-    /// A key of the region that precedes the scan's end key.
-    pub key: &'a [u8],
-    /// The scan's start key.
-    pub start: &'a [u8],
-    /// The region's start key.
-    pub region_start: &'a [u8],
-}
-
-/// Whether a scan returns a key. The start key is inclusive, in every region.
-#[must_use]
-pub fn is_in_scan(check: &ScanCheck<'_>) -> bool {
-    check.key >= check.start
-}
-
 /// The input of [`check_session`].
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub struct SessionCheck {
@@ -69,8 +52,6 @@ pub enum ReplyVerdict {
     Stale,
     /// The request may still be committed.
     Pending,
-    /// The client never gets a reply. Only an injected bug returns this.
-    NoReply,
 }
 
 /// Decides how to reply to a pending request when an entry is applied. For example, if the request

@@ -24,8 +24,8 @@ pub fn can_compact_log(check: &CompactionCheck) -> bool {
 }
 
 /// Whether a log of `bytes` bytes must be compacted (MIT 6.824: `maxraftstate`). `limit` is also in
-/// bytes, and 0 means no limit. This is checked after all committed entries are applied.
+/// bytes. This is checked after all committed entries are applied.
 #[must_use]
 pub fn is_log_too_large(bytes: u64, limit: u64) -> bool {
-    limit > 0 && bytes >= limit
+    bytes >= limit
 }

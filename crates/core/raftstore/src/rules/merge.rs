@@ -16,8 +16,6 @@ pub struct RollbackCheck {
     pub has_changed: bool,
     /// Whether the target still starts where the source ends.
     pub is_adjacent: bool,
-    /// Whether this store leads the target, and so can propose `CommitMerge`.
-    pub is_leader: bool,
 }
 
 /// Whether a store has proof that a merge can never commit. A newer epoch alone is no proof,

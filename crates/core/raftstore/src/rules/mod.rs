@@ -6,9 +6,8 @@
 //! A mistake that involves no decision, such as a forgotten step, is a fail point: see [`Bug`].
 
 use types::{
-    id::{PeerId, StoreId},
     raft::{LogIndex, LogPosition},
-    store::{PeerMeta, RegionEpoch},
+    store::RegionEpoch,
 };
 
 use crate::Bug;
@@ -30,8 +29,6 @@ pub struct Rules {
     pub bugs: &'static [Bug],
     /// The rules of the Raft core.
     pub raft: &'static raft::Rules,
-    /// See [`is_in_scan`].
-    pub is_in_scan: fn(&ScanCheck<'_>) -> bool,
     /// See [`check_session`].
     pub check_session: fn(&SessionCheck) -> SessionVerdict,
     /// See [`decide_reply`].
@@ -46,8 +43,6 @@ pub struct Rules {
     pub tombstone_commit_position: fn(LogPosition) -> Option<LogPosition>,
     /// See [`can_split_at`].
     pub can_split_at: fn(&SplitCheck<'_>) -> bool,
-    /// See [`peers_of_new_region`].
-    pub peers_of_new_region: fn(StoreId, &[PeerMeta], &[PeerId]) -> Vec<PeerMeta>,
     /// See [`can_compact_log`].
     pub can_compact_log: fn(&CompactionCheck) -> bool,
     /// See [`is_log_too_large`].
@@ -69,7 +64,6 @@ impl Rules {
 pub static CORRECT: Rules = Rules {
     bugs: &[],
     raft: &raft::CORRECT,
-    is_in_scan,
     check_session,
     decide_reply,
     is_read_index_applied,
@@ -77,7 +71,6 @@ pub static CORRECT: Rules = Rules {
     must_transfer_leader_first,
     tombstone_commit_position,
     can_split_at,
-    peers_of_new_region,
     can_compact_log,
     is_log_too_large,
     is_merge_target_current,

@@ -1,9 +1,8 @@
 //! Rules for a region's membership and key range.
 
 use types::{
-    id::{PeerId, StoreId},
     raft::{LogIndex, LogPosition},
-    store::{PeerMeta, RegionEpoch},
+    store::RegionEpoch,
 };
 
 /// Whether a committed membership change was proposed for the current configuration. Without this
@@ -38,17 +37,6 @@ pub struct SplitCheck<'a> {
 pub fn can_split_at(check: &SplitCheck<'_>) -> bool {
     let is_before_end = check.end.is_empty() || check.key < check.end;
     check.key > check.start && is_before_end
-}
-
-/// Returns the peers of the region created by a split. IDs are assigned in the order of the parent
-/// region's peers, which, unlike hash map order, is the same on every store.
-#[must_use]
-pub fn peers_of_new_region(
-    _local_store: StoreId,
-    peers: &[PeerMeta],
-    ids: &[PeerId],
-) -> Vec<PeerMeta> {
-    ids.iter().zip(peers).map(|(id, old)| PeerMeta { id: *id, store: old.store }).collect()
 }
 
 /// Returns the committed position that a store reports when a candidate requests a removed peer's

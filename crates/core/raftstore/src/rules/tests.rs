@@ -1,7 +1,6 @@
 use types::{
-    id::{PeerId, StoreId},
     raft::{LogIndex, LogPosition, Term},
-    store::{PeerMeta, RegionEpoch},
+    store::RegionEpoch,
 };
 
 use super::*;
@@ -38,16 +37,6 @@ fn split_key_must_be_inside_region() {
 }
 
 #[test]
-fn split_assigns_same_peer_ids_on_every_store() {
-    let peer = |id, store| PeerMeta { id: PeerId::new(id), store: StoreId::new(store) };
-    let (old, ids) = ([peer(1, 4), peer(2, 9)], [PeerId::new(11), PeerId::new(10)]);
-    for own in [4, 9] {
-        let right = peers_of_new_region(StoreId::new(own), &old, &ids);
-        assert_eq!(right, [peer(11, 4), peer(10, 9)]);
-    }
-}
-
-#[test]
 fn compaction_requires_applied_entry_with_matching_term() {
     let can_compact = |to: LogPosition, own_term| {
         can_compact_log(&CompactionCheck {
@@ -72,8 +61,8 @@ fn tombstone_reports_nonzero_commit() {
 }
 
 #[test]
-fn zero_log_size_limit_is_unlimited() {
-    assert!(is_log_too_large(10, 10) && !is_log_too_large(9, 10) && !is_log_too_large(u64::MAX, 0));
+fn log_is_too_large_at_its_limit() {
+    assert!(is_log_too_large(10, 10) && !is_log_too_large(9, 10));
 }
 
 #[test]

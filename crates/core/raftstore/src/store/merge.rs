@@ -16,6 +16,7 @@ use types::{
 
 use super::{Store, lifecycle::Removal};
 use crate::{
+    Bug,
     peer::{Effect, Peer},
     rows::{PeerState, RegionState},
     rules::RollbackCheck,
@@ -109,7 +110,11 @@ impl Store {
             return Ok(());
         };
         let target = merge.target.id;
-        if (self.rules.should_roll_back_merge)(&self.rollback_check(&merge)) {
+        let mut rolls_back = (self.rules.should_roll_back_merge)(&self.rollback_check(&merge));
+        if self.rules.injects(Bug::MergeRolledBackWithoutProof) {
+            rolls_back = !self.is_leader_of(target);
+        }
+        if rolls_back {
             return self.with_peer(source, output, |peer, ctx| {
                 peer.request_rollback(merge.prepare, ctx);
                 peer.process_readys(ctx)
@@ -141,11 +146,7 @@ impl Store {
                 }
                 (None, None) => (target, false),
             };
-        RollbackCheck {
-            has_changed,
-            is_adjacent: source.is_left_neighbor_of(region),
-            is_leader: self.is_leader_of(target.id),
-        }
+        RollbackCheck { has_changed, is_adjacent: source.is_left_neighbor_of(region) }
     }
 
     /// Applies `CommitMerge`. The source's tombstone and the target's new range are staged for the

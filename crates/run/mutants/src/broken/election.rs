@@ -76,11 +76,6 @@ pub(super) fn elect_with_plurality(voters: usize, yes: usize, no: usize) -> Vote
     if yes > no { VoteResult::Won } else { quorum::vote_result(voters, yes, no) }
 }
 
-/// Votes from an older term count toward the current election.
-pub(super) fn count_stale_votes(_given: Term, _own: Term) -> bool {
-    true
-}
-
 /// In a joint configuration, the incoming voters elect a leader without the outgoing ones.
 pub(super) fn elect_without_outgoing_voters(
     incoming: VoteResult,

@@ -1,13 +1,8 @@
 //! Injected bugs in membership changes.
 
-use raft::rules::{ChangeCheck, MemberKind};
+use raft::rules::ChangeCheck;
 use types::id::PeerId;
 use types::raft::ConfState;
-
-/// A leader counts acknowledgments from learners toward the quorum that commits an entry.
-pub(super) fn count_learners(_kind: MemberKind) -> bool {
-    true
-}
 
 /// A second membership change starts before the first is applied, so quorums may not overlap.
 pub(super) fn allow_concurrent_changes(_check: &ChangeCheck) -> bool {

@@ -66,11 +66,11 @@ bugs! {
     election_without_joint_quorum, TinyKv =>
         joint_vote_result: election::elect_without_outgoing_voters;
     stale_votes_counted, TinyKv =>
-        is_vote_current: election::count_stale_votes;
+        bugs: &[Bug::StaleVotesCounted];
     own_vote_counted_before_persist, TinyKv =>
         is_own_vote_durable: election::count_unpersisted_own_vote;
     append_after_step_down, TinyKv =>
-        may_send_entries: replication::send_after_step_down;
+        bugs: &[Bug::AppendAfterStepDown];
     next_index_starts_at_zero, TinyKv =>
         initial_next_index: replication::start_next_index_at_zero;
     prev_log_term_not_checked, TinyKv =>
@@ -80,7 +80,7 @@ bugs! {
     log_always_truncated, TinyKv =>
         decide_log_splice: replication::always_truncate;
     follower_commits_last_index, Mit6824 =>
-        follower_commit_index: replication::commit_to_last_index;
+        bugs: &[Bug::FollowerCommitsLastIndex];
     snapshot_ignored, TinyKv =>
         decide_snapshot_restore: replication::ignore_snapshot;
     snapshot_keeps_stale_log, TinyKv =>
@@ -106,7 +106,7 @@ bugs! {
     transfer_never_aborted, TinyKv =>
         bugs: &[Bug::TransferNeverAborted];
     learners_counted_in_quorum, TinyKv =>
-        counts_toward_quorum: membership::count_learners;
+        bugs: &[Bug::LearnersCountedInQuorum];
     concurrent_conf_changes, TinyKv =>
         may_propose_conf_change: membership::allow_concurrent_changes;
     persisted_membership_ignored, TinyKv =>
@@ -120,7 +120,7 @@ bugs! {
     read_without_lease, Etcd =>
         holds_lease: reads::read_without_lease;
     lease_ignores_clock_drift, Etcd =>
-        holds_lease: reads::ignore_drift_margin;
+        bugs: &[Bug::LeaseIgnoresClockDrift];
     vote_during_lease, Etcd =>
         in_lease: reads::vote_during_lease;
     vote_before_persist, TinyKv =>

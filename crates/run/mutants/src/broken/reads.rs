@@ -1,6 +1,6 @@
 //! Injected bugs in `ReadIndex` and lease reads.
 
-use raft::rules::{LeaseCheck, VoteLeaseCheck, holds_lease};
+use raft::rules::{LeaseCheck, VoteLeaseCheck};
 use types::raft::Term;
 
 /// A new leader serves reads before committing an entry in its own term, so they can miss the last
@@ -18,13 +18,6 @@ pub(super) fn confirm_read_with_old_round(round: u64) -> u64 {
 /// A leader skips the lease check, so it serves stale reads while it is partitioned.
 pub(super) fn read_without_lease(_check: &LeaseCheck) -> bool {
     true
-}
-
-/// A leader does not shorten its lease by the clock drift margin, so followers can vote for a new
-/// leader before the lease expires.
-pub(super) fn ignore_drift_margin(check: &LeaseCheck) -> bool {
-    let until_us = check.until_us.map(|us| us.saturating_add(check.margin_us));
-    holds_lease(&LeaseCheck { until_us, ..*check })
 }
 
 /// Followers vote without waiting for the lease to expire, so a new leader can be elected while the

@@ -4,18 +4,12 @@ use raft::rules::{
     CommitCheck, CommitVerdict, PrevCheck, PrevVerdict, Rejection, RepairCheck, SnapshotCheck,
     SnapshotVerdict, Splice, SpliceCheck, decide_commit, decide_log_splice,
 };
-use types::raft::{LogIndex, Term};
+use types::raft::LogIndex;
 
 /// A new leader initializes each follower's next index to zero, so it tries to send entries from
 /// before the start of the log.
 pub(super) fn start_next_index_at_zero(_last: LogIndex) -> LogIndex {
     LogIndex::ZERO
-}
-
-/// A deposed leader sends its entries in the new term, and followers overwrite the new leader's
-/// entries with them.
-pub(super) fn send_after_step_down(_led: Term, _own: Term) -> bool {
-    true
 }
 
 /// A follower does not compare the term of the previous log entry with the leader's, so it appends
@@ -43,16 +37,6 @@ pub(super) fn always_truncate(check: &SpliceCheck) -> Splice {
     } else {
         decide_log_splice(check)
     }
-}
-
-/// A follower caps its commit index at its own last index instead of the last matching index, so it
-/// can commit entries that were never compared with the leader's log.
-pub(super) fn commit_to_last_index(
-    leader_commit: LogIndex,
-    _message_end: LogIndex,
-    last: LogIndex,
-) -> LogIndex {
-    leader_commit.min(last)
 }
 
 /// A follower ignores snapshots, so it never catches up once the leader has compacted the entries

@@ -2,10 +2,7 @@
 //!
 //! The bugs that have a demo only simulate the panic, so that the replay worker survives it.
 
-use raft::{
-    CORRECT, Rules,
-    rules::{self, PrevVerdict},
-};
+use raft::{Bug, CORRECT, Rules, rules};
 use types::raft::{ConfState, LogIndex};
 
 /// Returns `index - base`. Panics on underflow, like the student code it imitates.
@@ -26,27 +23,13 @@ pub(super) static INDEX_INTO_COMPACTED_LOG: Rules = Rules {
 
 /// A follower panics on a negative offset if the previous log index of an append precedes the first
 /// entry in its log.
-pub(super) static PREV_OFFSET_UNDERFLOW: Rules = Rules {
-    check_log_consistency: |check| {
-        if check.prev.index <= check.truncated {
-            return PrevVerdict::Panic("index out of range");
-        }
-        rules::check_log_consistency(check)
-    },
-    ..CORRECT
-};
+pub(super) static PREV_OFFSET_UNDERFLOW: Rules =
+    Rules { bugs: &[Bug::PrevIndexUnderflow], ..CORRECT };
 
 /// A follower panics instead of rejecting an append whose previous log index is beyond the end of
 /// its log.
-pub(super) static MISSING_TERM_IS_FATAL: Rules = Rules {
-    check_log_consistency: |check| {
-        if check.own_term.is_none() {
-            return PrevVerdict::Panic("the entry is unavailable");
-        }
-        rules::check_log_consistency(check)
-    },
-    ..CORRECT
-};
+pub(super) static MISSING_TERM_IS_FATAL: Rules =
+    Rules { bugs: &[Bug::PanicOnMissingEntry], ..CORRECT };
 
 /// A restarted peer starts with an empty membership instead of loading it from disk.
 pub(super) static MEMBERSHIP_NOT_LOADED: Rules =

@@ -32,8 +32,8 @@ bugs! {
     applies_out_of_order { bugs: &[Bug::AppliesOutOfOrder] }
     proposal_matched_by_index_only { decide_reply: match_by_index_only }
     result_sent_to_oldest_proposal { decide_reply: reply_to_oldest_waiter }
-    results_not_sent { decide_reply: drop_result_replies }
-    stale_command_not_reported { decide_reply: drop_stale_command_replies }
+    results_not_sent { bugs: &[Bug::ResultsNotSent] }
+    stale_command_not_reported { bugs: &[Bug::StaleCommandNotReported] }
     follower_read_skips_apply_wait { is_read_index_applied: |_, _| true }
     vote_requests_not_sent { bugs: &[Bug::VoteRequestsNotSent] }
     conf_ver_incremented_twice {
@@ -50,24 +50,16 @@ bugs! {
         tombstone_commit_position: |_| None,
     }
     split_at_start_key { can_split_at: |check| check.end.is_empty() || check.key < check.end }
-    split_peer_order_inconsistent {
-        peers_of_new_region: |own, peers, ids| {
-            let by = usize::try_from(own.get()).unwrap_or_default();
-            let mut ids = ids.to_vec();
-            let count = ids.len().max(1);
-            ids.rotate_left(by % count);
-            raftstore::rules::peers_of_new_region(own, peers, &ids)
-        },
-    }
-    scan_skips_start_key { is_in_scan: |check| check.key > check.start }
-    scan_only_in_first_region { is_in_scan: |check| check.region_start.is_empty() }
+    split_peer_order_inconsistent { bugs: &[Bug::SplitPeerOrderInconsistent] }
+    scan_skips_start_key { bugs: &[Bug::ScanSkipsStartKey] }
+    scan_only_in_first_region { bugs: &[Bug::ScanOnlyInFirstRegion] }
     merge_without_epoch_check { is_merge_target_current: |_, _| true }
-    merge_rolled_back_without_proof { should_roll_back_merge: |check| !check.is_leader }
+    merge_rolled_back_without_proof { bugs: &[Bug::MergeRolledBackWithoutProof] }
     region_range_not_registered { bugs: &[Bug::RegionRangeNotRegistered] }
     apply_state_not_deleted { bugs: &[Bug::ApplyStateNotDeleted] }
     log_not_compacted { can_compact_log: |_| false }
     log_size_not_checked { is_log_too_large: |_, _| false }
-    unlimited_log_compacted { is_log_too_large: |bytes, limit| bytes >= limit }
+    unlimited_log_compacted { bugs: &[Bug::UnlimitedLogCompacted] }
     stale_entries_not_deleted { bugs: &[Bug::StaleEntriesNotDeleted] }
     last_term_not_updated { bugs: &[Bug::LastTermNotUpdated] }
     log_lost_on_restart { bugs: &[Bug::LogLostOnRestart] }
@@ -96,19 +88,5 @@ fn reply_to_oldest_waiter(check: &ReplyCheck) -> ReplyVerdict {
         ReplyVerdict::Result
     } else {
         decide_reply(check)
-    }
-}
-
-fn drop_result_replies(check: &ReplyCheck) -> ReplyVerdict {
-    match decide_reply(check) {
-        ReplyVerdict::Result => ReplyVerdict::NoReply,
-        verdict => verdict,
-    }
-}
-
-fn drop_stale_command_replies(check: &ReplyCheck) -> ReplyVerdict {
-    match decide_reply(check) {
-        ReplyVerdict::Stale => ReplyVerdict::NoReply,
-        verdict => verdict,
     }
 }
