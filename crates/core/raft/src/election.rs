@@ -53,7 +53,7 @@ impl Peer {
             commit: self.commit_position(),
         };
         for to in self.other_voters() {
-            self.send(to, request.clone(), false);
+            self.send(to, request.clone());
         }
         self.count_own_vote();
     }
@@ -80,7 +80,7 @@ impl Peer {
         self.report_vote(candidate, self.term(), last, verdict, false);
         let commit = self.commit_position();
         let response = MessageBody::RequestVoteResponse { granted, commit };
-        self.send(candidate, response, granted);
+        self.send(candidate, response);
     }
 
     pub(crate) fn handle_vote_response(&mut self, voter: PeerId, granted: bool) {
@@ -237,7 +237,7 @@ impl Peer {
         let last = self.log.last();
         let commit = self.commit_position();
         for to in self.other_voters() {
-            self.send_with_term(term, to, MessageBody::PreVote { last, commit }, false);
+            self.send_with_term(term, to, MessageBody::PreVote { last, commit });
         }
         self.count_vote(self.id, true);
     }
@@ -261,7 +261,7 @@ impl Peer {
         let response_term = if granted { term } else { self.term().max(term.prev()) };
         let commit = self.commit_position();
         let response = MessageBody::PreVoteResponse { granted, commit };
-        self.send_with_term(response_term, candidate, response, false);
+        self.send_with_term(response_term, candidate, response);
     }
 
     pub(crate) fn handle_pre_vote_response(&mut self, voter: PeerId, term: Term, granted: bool) {

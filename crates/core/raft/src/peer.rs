@@ -269,32 +269,32 @@ impl Peer {
         self.config.check_quorum || self.config.lease.is_some()
     }
 
-    /// Queues a message with the current term, to be sent immediately or after the next disk write.
-    /// `accepts` is true if the message grants a vote or acknowledges entries.
-    pub(crate) fn send(&mut self, to: PeerId, body: MessageBody, accepts: bool) {
-        self.send_with_term(self.hard_state.term, to, body, accepts);
+    /// Queues a message with the current term. A message that promises something, such as a vote
+    /// or an acknowledgment, is held back until the disk write that it depends on is durable. See
+    /// [`decide_message_release`](crate::rules::decide_message_release).
+    pub(crate) fn send(&mut self, to: PeerId, body: MessageBody) {
+        self.send_with_term(self.hard_state.term, to, body);
     }
 
     /// Like `send`, but the message carries `term` instead of the current term. Pre-vote messages
     /// need this because they carry the term of the upcoming election.
     #[inline]
-    pub(crate) fn send_with_term(
-        &mut self,
-        term: Term,
-        to: PeerId,
-        body: MessageBody,
-        accepts: bool,
-    ) {
-        let kind = body.kind();
+    pub(crate) fn send_with_term(&mut self, term: Term, to: PeerId, body: MessageBody) {
         let from = self.id;
         assert!(to != from && to != PeerId::ZERO, "{} cannot send to {to}", self.id);
-        let message = Message { from, to, term, body };
-        match (self.rules.decide_message_release)(&PersistCheck {
-            kind,
+        let accepts = matches!(
+            body,
+            MessageBody::RequestVoteResponse { granted: true, .. }
+                | MessageBody::AppendResponse { result: AppendResult::Matched { .. } }
+        );
+        let check = PersistCheck {
+            kind: body.kind(),
             accepts,
             current: self.hard_state,
             durable: self.durable,
-        }) {
+        };
+        let message = Message { from, to, term, body };
+        match (self.rules.decide_message_release)(&check) {
             Release::Immediate => self.outbox.push(message),
             Release::AfterPersist => self.after_persist.push(message),
         }
@@ -437,7 +437,7 @@ impl Peer {
         } else {
             MessageBody::RequestVoteResponse { granted: false, commit }
         };
-        self.send(message.from, response, false);
+        self.send(message.from, response);
     }
 
     fn respond_to_stale_message(&mut self, message: &Message) {
@@ -474,7 +474,7 @@ impl Peer {
             | MessageBody::ReadIndex { .. }
             | MessageBody::ReadIndexResponse { .. } => return,
         };
-        self.send(from, response, false);
+        self.send(from, response);
     }
 
     /// Enters `term`, which must not be lower than the current term. On a term change, messages

@@ -124,7 +124,7 @@ impl Peer {
             id,
             commit: peer.hard_state.commit,
         });
-        self.send(leader, MessageBody::ReadIndex { id }, false);
+        self.send(leader, MessageBody::ReadIndex { id });
         Ok(())
     }
 
@@ -202,7 +202,7 @@ impl Peer {
         if from == self.id {
             self.reads.push_confirmed(id, index);
         } else {
-            self.send(from, MessageBody::ReadIndexResponse { id, index }, false);
+            self.send(from, MessageBody::ReadIndexResponse { id, index });
         }
     }
 

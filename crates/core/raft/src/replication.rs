@@ -98,7 +98,7 @@ impl Peer {
             entries,
             commit: follower.limit_commit_index(self.hard_state.commit),
         };
-        self.send(to, body, false);
+        self.send(to, body);
         let limits = &self.config.limits;
         let follower = &mut self.followers[at];
         follower.on_append_sent(end, bytes);
@@ -296,7 +296,7 @@ impl Peer {
             let to = follower.id();
             let matched = follower.limit_commit_index(follower.matched());
             let commit = (self.rules.heartbeat_commit_index)(matched, self.hard_state.commit);
-            self.send(to, MessageBody::Heartbeat { commit, round }, false);
+            self.send(to, MessageBody::Heartbeat { commit, round });
         }
         self.confirm_reads_and_extend_lease();
     }
@@ -442,8 +442,7 @@ impl Peer {
                 }
             }
         };
-        let accepts = matches!(result, AppendResult::Matched { .. });
-        self.send(from, MessageBody::AppendResponse { result }, accepts);
+        self.send(from, MessageBody::AppendResponse { result });
         Ok(())
     }
 
@@ -500,7 +499,7 @@ impl Peer {
         self.on_leader_contact(from);
         self.update_follower_commit(commit, commit);
         let response = self.heartbeat_response(round);
-        self.send(from, response, false);
+        self.send(from, response);
     }
 
     pub(crate) fn heartbeat_response(&self, round: u64) -> MessageBody {

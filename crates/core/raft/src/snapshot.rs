@@ -63,7 +63,7 @@ impl Peer {
         self.report_fact(|_| RaftFact::SnapshotSent { to, last });
         self.report_follower_progress(at);
         let snapshot = Box::new(snapshot);
-        self.send(to, MessageBody::Snapshot { snapshot }, false);
+        self.send(to, MessageBody::Snapshot { snapshot });
         Ok(())
     }
 
@@ -158,7 +158,7 @@ impl Peer {
             SnapshotVerdict::Restore => self.restore(snapshot),
         }
         let result = AppendResult::Matched { index: self.hard_state.commit };
-        self.send(from, MessageBody::AppendResponse { result }, true);
+        self.send(from, MessageBody::AppendResponse { result });
     }
 
     fn commit_to_snapshot_index(&mut self, last: LogPosition) {

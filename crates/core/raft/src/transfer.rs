@@ -22,7 +22,7 @@ impl Peer {
     pub(crate) fn transfer_leader(&mut self, to: PeerId) -> Result<(), TransferError> {
         if !self.is_leader() {
             let leader = self.leader.ok_or(TransferError::NoLeader)?;
-            self.send(leader, MessageBody::TransferLeader { transferee: to }, false);
+            self.send(leader, MessageBody::TransferLeader { transferee: to });
             return Ok(());
         }
         if to == self.id {
@@ -85,7 +85,7 @@ impl Peer {
             // Send the commit index before `TimeoutNow`. Otherwise the transferee could discover a
             // committed membership change during its election and have to step down.
             self.send_appends();
-            self.send(to, MessageBody::TimeoutNow, false);
+            self.send(to, MessageBody::TimeoutNow);
             self.transfer = Some(Transfer { to, is_timeout_now_sent: true });
         }
     }

@@ -374,13 +374,26 @@ pub struct Request {
     pub session: Option<u64>,
 }
 
+/// How a store serves a [`Request`].
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum RequestKind {
+    /// A write or an ordinary read, which only the leader serves.
+    Command,
+    /// A follower read or a stale read, which any replica may serve.
+    ReplicaRead(Consistency),
+    /// Only asks who leads the region of the command's key, and executes nothing. A lookup has the
+    /// zero epoch, which no region has. The leader responds with [`ReplyError::EpochNotMatch`],
+    /// other peers with [`ReplyError::NotLeader`].
+    LeaderLookup,
+}
+
 impl Request {
-    /// Whether the request is a probe, which only looks up the leader of its key's region. A probe
-    /// has the zero epoch, which no region has. The leader responds with
-    /// [`ReplyError::EpochNotMatch`], other peers with [`ReplyError::NotLeader`].
     #[must_use]
-    pub fn is_probe(&self) -> bool {
-        self.epoch == RegionEpoch::default()
+    pub fn kind(&self) -> RequestKind {
+        if self.epoch == RegionEpoch::default() {
+            return RequestKind::LeaderLookup;
+        }
+        self.command.consistency().map_or(RequestKind::Command, RequestKind::ReplicaRead)
     }
 }
 

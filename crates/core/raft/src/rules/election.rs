@@ -8,6 +8,10 @@ use crate::quorum::VoteResult;
 /// Decides whether to grant a vote (paper, figure 2, RequestVote). A peer votes for one candidate
 /// per term, and only if the candidate's log is at least as up to date as its own. A duplicate
 /// request is granted again.
+///
+/// `HasLeader` is not in figure 2. It comes from etcd, and is not needed for safety: a peer that
+/// has not voted may already know the leader of this term. No other candidate can win that term, so
+/// a vote for one would only cost a disk write.
 #[must_use]
 pub fn decide_vote(request: &VoteRequest) -> VoteVerdict {
     match (request.vote, request.leader) {

@@ -104,8 +104,8 @@ impl Peer {
         }
     }
 
-    /// Returns the response to a client's [leader probe](Request::is_probe).
-    pub(crate) fn probe_response(&self) -> ReplyError {
+    /// Returns the response to a [leader lookup](types::store::RequestKind::LeaderLookup).
+    pub(crate) fn lookup_response(&self) -> ReplyError {
         match self.raft.role() {
             Role::Leader => ReplyError::EpochNotMatch { current: vec![self.region.clone()] },
             _ => self.not_leader_error(self.raft.leader()),

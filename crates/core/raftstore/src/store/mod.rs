@@ -29,7 +29,7 @@ use types::{
     raft::{LogPosition, Role},
     scheduler::{StoreHeartbeat, ToScheduler},
     sorted::{SortedMap, SortedSet},
-    store::{Reply, ReplyError, Request, StoreMessage},
+    store::{Reply, ReplyError, Request, RequestKind, StoreMessage},
     time::StoreTime,
     view::{Fact, FactBody},
 };
@@ -123,24 +123,24 @@ impl Store {
         let mut proposed = SortedMap::new();
         for delivered in &envelope.inputs {
             self.last_event = delivered.event;
-            if let Input::Request(request) = &delivered.input {
-                if request.is_probe() {
-                    self.respond_to_probe(request, output);
-                    continue;
-                }
-                if let Some(consistency) = request.command.consistency() {
-                    self.handle_replica_read(request, consistency, output)?;
-                    continue;
-                }
-                self.propose(request, output);
-                proposed.entry(request.region).or_insert(delivered.event);
-                continue;
+            if !matches!(delivered.input, Input::Request(_)) {
+                self.process_due_regions(&mut proposed, output)?;
             }
-            self.process_due_regions(&mut proposed, output)?;
             match &delivered.input {
-                Input::Wake | Input::Request(_) => {}
+                Input::Request(request) => match request.kind() {
+                    RequestKind::Command => {
+                        self.propose(request, output);
+                        proposed.entry(request.region).or_insert(delivered.event);
+                    }
+                    RequestKind::ReplicaRead(consistency) => {
+                        self.handle_replica_read(request, consistency, output)?;
+                    }
+                    RequestKind::LeaderLookup => self.respond_to_leader_lookup(request, output),
+                },
                 Input::Message(message) => self.handle_message(message, output)?,
                 Input::Durable(cycle) => self.on_durable(*cycle, output)?,
+                // The timers have already fired, in `advance_clock`.
+                Input::Wake => {}
                 Input::Admin(request) => self.handle_admin_request(request, output)?,
                 Input::FromScheduler(message) => self.handle_scheduler_message(message, output)?,
                 Input::Options(options) => self.set_options(options),
@@ -518,13 +518,12 @@ impl Store {
         }
     }
 
-    /// Answers a leader probe. Looks up the peer by key, because the client's cached region may be
-    /// stale or missing.
-    fn respond_to_probe(&self, request: &Request, output: &mut Output) {
+    /// Finds the peer by key, because the client's cached region may be stale or missing.
+    fn respond_to_leader_lookup(&self, request: &Request, output: &mut Output) {
         let owner = self.ranges.find(request.command.key());
         let peer = owner.and_then(|region| self.peers.get(&region));
         let region = request.region;
-        let error = peer.map_or(ReplyError::RegionNotFound { region }, Peer::probe_response);
+        let error = peer.map_or(ReplyError::RegionNotFound { region }, Peer::lookup_response);
         output.replies.push(Reply { id: request.id, result: Err(error) });
     }
 

@@ -131,7 +131,7 @@ impl Client {
         self.schedule_send_in_ms(id, round_trip_ms + MAX_BACKOFF_MS, ctx);
     }
 
-    /// Handles a store's response to a [probe](Request::is_probe).
+    /// Handles a store's response to a [lookup](types::store::RequestKind::LeaderLookup).
     pub(super) fn on_probe_response(
         &mut self,
         from: StoreId,

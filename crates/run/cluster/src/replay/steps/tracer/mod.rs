@@ -17,7 +17,7 @@ use types::{
     raft::{AppendResult, MessageBody, MessageKind},
     scheduler::ToScheduler,
     sorted::{SortedMap, SortedSet},
-    store::{PeerMessage, RequestId, StoreMessage},
+    store::{PeerMessage, RequestId, RequestKind, StoreMessage},
     time::VirtualTime,
     view::{Fact, FactBody, RegionChange},
 };
@@ -204,7 +204,7 @@ impl Tracer {
         match (input, &self.request) {
             (Input::Request(request), Request::Operation { id, .. }) => {
                 let operation = context.conductor.ui_operation_for_request(request.id);
-                if operation != Some(*id) || request.is_probe() {
+                if operation != Some(*id) || request.kind() == RequestKind::LeaderLookup {
                     return;
                 }
                 self.attempts.insert(request.id, context.call.store);
