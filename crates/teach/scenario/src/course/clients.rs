@@ -150,37 +150,51 @@ impl Runner {
 
     /// Runs one round of `count` clients under `faults`. Their last requests stay pending.
     pub(super) fn run_workload(&mut self, count: u64, faults: &[&str]) -> LineResult {
-        let is_tinykv = self.is_tinykv();
-        let has = |fault| faults.contains(&fault);
-        if is_tinykv {
-            let now_ms = self.now().get() / US_PER_MS;
-            self.sleep_ms(TINYKV_START_MS.saturating_sub(now_ms))?;
-        } else if has("unreliable") {
+        if self.is_tinykv() {
+            self.run_tinykv_workload(count, faults)
+        } else {
+            self.run_mit6824_workload(count, faults)
+        }
+    }
+
+    fn run_tinykv_workload(&mut self, count: u64, faults: &[&str]) -> LineResult {
+        let now_ms = self.now().get() / US_PER_MS;
+        self.sleep_ms(TINYKV_START_MS.saturating_sub(now_ms))?;
+        let mix = self.choose_workload_mix(faults);
+        self.start_clients(count, mix)?;
+        if !faults.contains(&"partitions") && !faults.contains(&"unreliable") {
+            return self.run_clients(ROUND_MS, faults);
+        }
+        // The original lets the clients make some progress first.
+        self.run_clients(300, &[])?;
+        self.run_clients(ROUND_MS, faults)?;
+        self.clear_faults()?;
+        let election_ms = self.election_timeout_ms();
+        self.sleep_ms(election_ms)
+    }
+
+    fn run_mit6824_workload(&mut self, count: u64, faults: &[&str]) -> LineResult {
+        if faults.contains(&"unreliable") {
             self.make_network_unreliable()?;
         }
         let mix = self.choose_workload_mix(faults);
         self.start_clients(count, mix)?;
-
         if mix == Mix::OneKey {
             while self.clients.iter().any(|client| client.written < APPENDS_PER_CLIENT) {
                 self.run_clients(100, faults)?;
             }
             return Ok(());
         }
-        if has("churn") {
+        if faults.contains(&"churn") {
             return self.run_clients(CHURN_ROUND_MS, faults);
         }
-        if !(has("partitions") || (is_tinykv && has("unreliable"))) {
+        if !faults.contains(&"partitions") {
             return self.run_clients(ROUND_MS, faults);
         }
-        // The originals let the clients make some progress first.
-        self.run_clients(if is_tinykv { 300 } else { 1_000 }, &[])?;
+        // The original lets the clients make some progress first.
+        self.run_clients(1_000, &[])?;
         self.run_clients(ROUND_MS, faults)?;
-        if is_tinykv {
-            self.clear_faults()?;
-        } else {
-            self.set_disconnected_stores(Vec::new())?;
-        }
+        self.set_disconnected_stores(Vec::new())?;
         let election_ms = self.election_timeout_ms();
         self.sleep_ms(election_ms)
     }
