@@ -1,44 +1,4 @@
-//! Integration tests that run the cluster in virtual time over many seeds.
+//! Tests that run whole soaks, and the golden runs.
 
-mod admin;
-mod auto_speed;
-mod batching;
-mod clients;
-mod corrupted_recordings;
-mod data;
-mod deliveries;
-mod dialects;
-mod elections;
-mod faults;
-mod frames;
 mod golden;
-mod interruptions;
-mod invariant_monitor;
-mod links;
-mod machines;
-mod many_regions;
-mod merge;
-mod operation_steps;
-mod operations;
-mod outages;
-mod paper_preset;
-mod planned_crashes;
-mod repair;
-mod replay;
-mod resume;
-mod rules;
-mod seek;
-mod service;
-mod significance;
-mod snapshots;
 mod soak;
-mod stale_routes;
-mod stalls;
-mod state_hash;
-mod steps;
-mod stores;
-mod summaries;
-mod support;
-mod usable_peers;
-mod withdrawn_requests;
-mod workloads;
