@@ -5,7 +5,7 @@ use types::{
     id::PeerId,
     raft::{
         AppendRefusal, AppendResult, CommitEvidence, Entries, EntryBrief, EntryKind, JointCount,
-        LogIndex, LogPosition, MessageBody, RaftFact, Term,
+        LogIndex, LogPosition, MessageBody, RaftFact,
     },
 };
 
