@@ -114,7 +114,7 @@ async fn inspector_rows_match_indexeddb() -> Result<()> {
             ensure!(actual.iter().any(|row| row.table == "raft_log"), "{store} has no log");
             ensure!(actual.iter().any(|row| row.table == "data"), "{store} has no data");
             let shown = read_inspector_rows(&page, store).await?;
-            let listed = view.rows.iter().filter(|view| view.row.key != RowKey::LastCycle);
+            let listed = view.rows.iter().filter(|view| view.row.key != RowKey::LastWrite);
             let reported = listed.map(|RowView { row, key, .. }| InspectorRow {
                 table: row.key.table().name().to_owned(),
                 row_key: to_hex(key),

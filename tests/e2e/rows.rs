@@ -51,7 +51,7 @@ pub(crate) fn field_value<'a>(row: &'a StoredRow, name: &str) -> Option<&'a str>
 fn stored_key(key: &RowKey) -> Value {
     match key {
         RowKey::StoreIdent => json!("ident"),
-        RowKey::LastCycle => json!("last_cycle"),
+        RowKey::LastWrite => json!("last_write"),
         RowKey::RaftLog { region, first } => json!([region.get(), first.get()]),
         RowKey::RaftState { region }
         | RowKey::ApplyState { region }
@@ -116,7 +116,7 @@ pub(crate) async fn wait_for_empty_disk(env: TestEnv<'_>, store: StoreId) -> Res
             return Ok(env.1.rows(store).await.is_err().then_some(()));
         }
         let rows = read_rows(env, store).await?;
-        let is_initial = |row: &StoredRow| field_value(row, "cycle") == Some("0");
+        let is_initial = |row: &StoredRow| field_value(row, "seq") == Some("0");
         Ok((rows.len() == 1 && rows.iter().all(is_initial)).then_some(()))
     })
     .await

@@ -5,7 +5,7 @@ use futures_util::future::join;
 use raftstore::{image::MemoryDisk, rows};
 use types::{
     disk::{DISK_VERSION, DiskImage, DiskWrite, Row, RowKey, RowOp, Table},
-    id::{Cycle, RegionId},
+    id::{RegionId, WriteSeq},
     io::Stop,
     raft::LogIndex,
     store::ColumnFamily,
@@ -31,10 +31,10 @@ fn put_op(key: &[u8], value: &[u8]) -> RowOp {
     RowOp::Put(rows::encode(data_key(key), &content))
 }
 
-fn build_disk_write(cycle: u64, mut ops: Vec<RowOp>) -> DiskWrite {
-    let cycle = Cycle::new(cycle);
-    ops.push(RowOp::Put(rows::encode(RowKey::LastCycle, &rows::Content::LastCycle(cycle))));
-    DiskWrite { cycle, ops }
+fn build_disk_write(seq: u64, mut ops: Vec<RowOp>) -> DiskWrite {
+    let seq = WriteSeq::new(seq);
+    ops.push(RowOp::Put(rows::encode(RowKey::LastWrite, &rows::Content::LastWrite(seq))));
+    DiskWrite { seq, ops }
 }
 
 /// Opens the database `name` and wipes it.
@@ -73,7 +73,7 @@ async fn aborted_transaction_changes_nothing() {
     let database = Database::open(name).await.expect("open database");
     let tables = [Table::Data.name(), Table::Meta.name()];
     let transaction = database.begin_write(&tables).expect("begin transaction");
-    for (table, key) in [(Table::Data, data_key(b"a")), (Table::Meta, RowKey::LastCycle)] {
+    for (table, key) in [(Table::Data, data_key(b"a")), (Table::Meta, RowKey::LastWrite)] {
         let table = transaction.table(table.name()).expect("open table");
         table.put(&JsValue::from_str("torn"), Some(&key_to_js(&key))).expect("queue put request");
     }
@@ -87,9 +87,9 @@ async fn aborted_transaction_changes_nothing() {
 #[wasm_bindgen_test]
 async fn concurrent_reader_never_sees_partial_write() {
     let disk = create_empty_disk("rp/test/between").await;
-    let put_all = |cycle: u8| {
-        let ops = (0..2_000_u32).map(|key| put_op(&key.to_be_bytes(), &[cycle]));
-        build_disk_write(cycle.into(), ops.collect())
+    let put_all = |seq: u8| {
+        let ops = (0..2_000_u32).map(|key| put_op(&key.to_be_bytes(), &[seq]));
+        build_disk_write(seq.into(), ops.collect())
     };
     let mut model = MemoryDisk::new();
     model.apply(&put_all(1));
@@ -132,7 +132,7 @@ async fn write_succeeds_after_aborted_transaction() {
     let retry = build_disk_write(2, vec![put_op(b"a", b"2")]);
     assert_eq!(disk.write(&retry).await, Ok(()));
     let image = disk.load().await.expect("load disk image");
-    assert_eq!(rows::last_cycle(&image), Ok(Cycle::new(2)));
+    assert_eq!(rows::last_write(&image), Ok(WriteSeq::new(2)));
 }
 
 #[wasm_bindgen_test]
@@ -258,7 +258,7 @@ async fn delete_range_is_half_open() {
     for write in &writes {
         disk.write(write).await.expect("write rows");
         model.apply(write);
-        assert_eq!(disk.load().await, Ok(model.image()), "cycle {}", write.cycle);
+        assert_eq!(disk.load().await, Ok(model.image()), "write {}", write.seq);
     }
 }
 
@@ -267,7 +267,7 @@ async fn rows_load_in_row_key_order() {
     let name = "rp/test/order";
     let disk = create_empty_disk(name).await;
     let region = RegionId::new;
-    let mut keys = vec![RowKey::StoreIdent, RowKey::LastCycle];
+    let mut keys = vec![RowKey::StoreIdent, RowKey::LastWrite];
     for id in [1, 2, 10, 255, 256, 1 << 40] {
         let region = region(id);
         keys.extend([
@@ -293,8 +293,8 @@ async fn rows_load_in_row_key_order() {
         RowOp::Put(Row { key, value })
     });
     let ops = puts.collect();
-    let cycle = Cycle::new(1);
-    disk.write(&DiskWrite { cycle, ops }).await.expect("write rows");
+    let seq = WriteSeq::new(1);
+    disk.write(&DiskWrite { seq, ops }).await.expect("write rows");
     keys.sort();
     let image = disk.load().await.expect("load disk image");
     let found: Vec<RowKey> = image.rows.into_iter().map(|row| row.key).collect();

@@ -43,7 +43,7 @@ async fn read_when_quiet(cluster: &LiveCluster) -> Databases {
     let mut databases = Databases::new();
     for store in cluster.wait_for_frame("idle stores", is_quiet).await {
         let rows = cluster.rows(store.id).await.0;
-        let listed = rows.into_iter().filter(|(key, _)| *key != RowKey::LastCycle);
+        let listed = rows.into_iter().filter(|(key, _)| *key != RowKey::LastWrite);
         databases.extend(listed.map(|(key, content)| ((store.id, key), content)));
     }
     databases

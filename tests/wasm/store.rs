@@ -8,7 +8,7 @@ use cluster::{Report, StoreRequest};
 use raftstore::{image::MemoryDisk, rows};
 use types::{
     disk::{DISK_VERSION, DiskImage, DiskWrite, RowKey, RowOp, Table},
-    id::Cycle,
+    id::WriteSeq,
     io::{Input, Stop},
     store::{AdminCommand, AdminRequest},
 };
@@ -32,7 +32,7 @@ use crate::support::{
 /// The request that makes a store vote for itself, once its `previous` write is durable.
 fn campaign_after(previous: &DiskWrite) -> StoreRequest {
     let campaign = AdminRequest { region: FIRST_REGION, command: AdminCommand::Campaign };
-    deliver([Input::Durable(previous.cycle), Input::Admin(campaign)])
+    deliver([Input::Durable(previous.seq), Input::Admin(campaign)])
 }
 
 /// Makes the store begin the write that follows `previous`, and returns it.
@@ -53,7 +53,7 @@ fn image_after(writes: &[&DiskWrite]) -> DiskImage {
 /// Asserts that the store reports the last of `writes` as durable, and that its disk has them all.
 async fn assert_durable(store: &StoreWorker, writes: &[&DiskWrite]) {
     let last = writes.last().expect("at least one write");
-    assert_eq!(store.receive().await, FromStore::Durable(last.cycle));
+    assert_eq!(store.receive().await, FromStore::Durable(last.seq));
     assert_eq!(load_disk(&store.name).await, image_after(writes));
     store.assert_silent().await;
 }
@@ -80,14 +80,14 @@ async fn apply(name: &str, write: &DiskWrite) {
 
 /// A write that only sets the number of the disk's last write.
 fn empty_write(number: u64) -> DiskWrite {
-    let cycle = Cycle::new(number);
-    let row = rows::encode(RowKey::LastCycle, &rows::Content::LastCycle(cycle));
-    DiskWrite { cycle, ops: vec![RowOp::Put(row)] }
+    let seq = WriteSeq::new(number);
+    let row = rows::encode(RowKey::LastWrite, &rows::Content::LastWrite(seq));
+    DiskWrite { seq, ops: vec![RowOp::Put(row)] }
 }
 
 fn loaded(writes: &[&DiskWrite]) -> Report {
-    let cycle = writes.last().map_or(Cycle::ZERO, |write| write.cycle);
-    Report::Loaded { cycle, image: Some(image_after(writes)) }
+    let last_write = writes.last().map_or(WriteSeq::ZERO, |write| write.seq);
+    Report::Loaded { last_write, image: Some(image_after(writes)) }
 }
 
 fn corrupt(reason: &str) -> Stop {
@@ -135,8 +135,8 @@ mod writes {
         let third = next_write(&store, &second).await;
         store.assert_silent().await;
         drop(blocker);
-        assert_eq!(store.receive().await, FromStore::Durable(first.cycle));
-        assert_eq!(store.receive().await, FromStore::Durable(second.cycle));
+        assert_eq!(store.receive().await, FromStore::Durable(first.seq));
+        assert_eq!(store.receive().await, FromStore::Durable(second.seq));
         assert_durable(&store, &[&first, &second, &third]).await;
     }
 
@@ -220,7 +220,7 @@ mod retries {
         assert_eq!(load_disk(&store.name).await, image_after(&[&first]));
 
         store.controls.fire_timers().await;
-        assert_eq!(store.receive().await, FromStore::Durable(second.cycle));
+        assert_eq!(store.receive().await, FromStore::Durable(second.seq));
         assert_durable(&store, &[&first, &second, &third]).await;
     }
 
@@ -331,20 +331,20 @@ mod changed_disks {
     async fn disk_with_missing_write_stops_store() {
         let roll_back = async |name: &str| apply(name, &empty_write(1)).await;
         let (store, stop) = stop_after("rolled-back", roll_back).await;
-        assert_eq!(stop, corrupt("cannot write cycle 3 after cycle 1"));
-        assert_eq!(rows::last_cycle(&load_disk(&store.name).await), Ok(Cycle::new(1)));
+        assert_eq!(stop, corrupt("write 3 cannot follow write 1"));
+        assert_eq!(rows::last_write(&load_disk(&store.name).await), Ok(WriteSeq::new(1)));
     }
 
     #[wasm_bindgen_test]
     async fn disk_with_later_write_stops_store() {
         let overtake = async |name: &str| apply(name, &empty_write(4)).await;
         let (_, stop) = stop_after("overtaken", overtake).await;
-        assert_eq!(stop, corrupt("cannot write cycle 3 after cycle 4"));
+        assert_eq!(stop, corrupt("write 3 cannot follow write 4"));
     }
 
     #[wasm_bindgen_test]
     async fn disk_without_write_number_stops_store() {
-        let delete = DiskWrite { cycle: Cycle::ZERO, ops: vec![RowOp::Delete(RowKey::LastCycle)] };
+        let delete = DiskWrite { seq: WriteSeq::ZERO, ops: vec![RowOp::Delete(RowKey::LastWrite)] };
         let (_, stop) = stop_after("unnumbered", async |name| apply(name, &delete).await).await;
         assert!(stop.to_string().contains("row is missing"), "{stop}");
     }

@@ -61,7 +61,7 @@ fuzz_target!(|bytes: &[u8]| {
     };
     for _ in 0..MAX_INPUTS {
         let input = match (output.write.take(), output.wake_at) {
-            (Some(write), _) => Input::Durable(write.cycle),
+            (Some(write), _) => Input::Durable(write.seq),
             (None, Some(wake_at)) => {
                 now = now.max(wake_at);
                 Input::Wake

@@ -8,7 +8,7 @@ use types::{
     codec,
     disk::{DISK_VERSION, DiskImage, DiskWrite, RowKey, Table},
     event::EventId,
-    id::{Cycle, RegionId, StoreId},
+    id::{RegionId, StoreId, WriteSeq},
     io::{BootConfig, Output, Stop},
     raft::{ConfState, Entry, EntryBrief},
     sorted::SortedMap,
@@ -44,7 +44,7 @@ const FULL_APPENDS_PER_WINDOW: usize = 4;
 impl Store {
     /// Starts a store from its disk image. Clears `output` first.
     ///
-    /// If the disk is empty, `output` receives the bootstrap write (cycle 1) with the store's
+    /// If the disk is empty, `output` receives the bootstrap write (number 1) with the store's
     /// identity and the first region. The store sends nothing until that write is durable.
     ///
     /// # Errors
@@ -123,10 +123,10 @@ impl Store {
             self.ranges.insert(region);
             self.peers.insert(region.id, peer);
         }
-        let cycle = Cycle::new(1);
-        self.begin_bootstrap_write(cycle);
-        ops.push(storage::put_row_op(RowKey::LastCycle, &Content::LastCycle(cycle)));
-        Ok(DiskWrite { cycle, ops })
+        let seq = WriteSeq::new(1);
+        self.begin_bootstrap_write(seq);
+        ops.push(storage::put_row_op(RowKey::LastWrite, &Content::LastWrite(seq)));
+        Ok(DiskWrite { seq, ops })
     }
 
     fn load_image(&mut self, image: &DiskImage) -> Result<(), Stop> {
@@ -138,7 +138,7 @@ impl Store {
         if ident.store != self.id {
             return Err(Stop::ForeignDisk { found: ident.store, expected: self.id });
         }
-        self.written = rows::last_cycle(image)?;
+        self.written = rows::last_write(image)?;
         self.durable = self.written;
         self.load_ranges(&contents)?;
         let mut data = self.group_data_by_region(&contents)?;

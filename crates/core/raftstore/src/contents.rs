@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use bytes::Bytes;
 use types::{
     disk::{DiskImage, Row, RowKey},
-    id::{ClientId, Cycle, RegionId},
+    id::{ClientId, RegionId, WriteSeq},
     io::Stop,
     raft::{Entry, LogIndex, LogPosition},
     sorted::SortedMap,
@@ -33,7 +33,7 @@ pub(crate) struct RegionRows {
 #[derive(Debug, Clone, Default)]
 pub(crate) struct Contents {
     pub(crate) ident: Option<StoreIdent>,
-    pub(crate) cycle: Option<Cycle>,
+    pub(crate) last_write: Option<WriteSeq>,
     pub(crate) regions: SortedMap<RegionId, RegionRows>,
     pub(crate) data: BTreeMap<(ColumnFamily, Bytes), Bytes>,
 }
@@ -65,7 +65,9 @@ impl Contents {
         let content = rows::decode(row)?;
         match (&row.key, content) {
             (RowKey::StoreIdent, Content::StoreIdent(ident)) => self.ident = Some(ident),
-            (RowKey::LastCycle, Content::LastCycle(cycle)) => self.cycle = Some(cycle),
+            (RowKey::LastWrite, Content::LastWrite(last_write)) => {
+                self.last_write = Some(last_write)
+            }
             (RowKey::RaftLog { region: id, first }, Content::RaftLog(run)) => {
                 self.region_mut(*id).runs.insert(*first, run);
             }

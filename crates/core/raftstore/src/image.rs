@@ -5,7 +5,7 @@ use serde::{Deserialize, Serialize};
 use types::{
     codec,
     disk::{DiskImage, DiskWrite, Row, RowKey, RowOp, RowValue},
-    id::Cycle,
+    id::WriteSeq,
     io::Stop,
 };
 
@@ -15,7 +15,7 @@ use crate::rows;
 #[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
 pub struct MemoryDisk {
     rows: RedBlackTreeMapSync<RowKey, RowValue>,
-    cycle: Cycle,
+    last_write: WriteSeq,
 }
 
 impl MemoryDisk {
@@ -29,19 +29,19 @@ impl MemoryDisk {
     ///
     /// # Errors
     ///
-    /// Returns [`Stop::CorruptRow`] if the image's last-cycle row is missing or corrupt.
+    /// Returns [`Stop::CorruptRow`] if the image's last-write row is missing or corrupt.
     pub fn from_image(image: &DiskImage) -> Result<Self, Stop> {
-        let cycle = rows::last_cycle(image)?;
+        let last_write = rows::last_write(image)?;
         let rows = image.rows.iter().cloned().map(|row| (row.key, row.value)).collect();
-        Ok(Self { rows, cycle })
+        Ok(Self { rows, last_write })
     }
 
     /// Applies a write atomically.
     ///
     /// # Panics
     ///
-    /// Panics if `write` does not have the next sequence number (cycle) or does not end with the
-    /// [`RowKey::LastCycle`] row.
+    /// Panics if `write` does not have the next sequence number or does not end with the
+    /// [`RowKey::LastWrite`] row.
     pub fn apply(&mut self, write: &DiskWrite) {
         self.apply_owned(write.clone());
     }
@@ -50,19 +50,24 @@ impl MemoryDisk {
     ///
     /// # Panics
     ///
-    /// Panics if `write` does not have the next sequence number (cycle) or does not end with the
-    /// [`RowKey::LastCycle`] row.
+    /// Panics if `write` does not have the next sequence number or does not end with the
+    /// [`RowKey::LastWrite`] row.
     pub fn apply_owned(&mut self, write: DiskWrite) {
-        assert_eq!(write.cycle, self.cycle.next(), "write does not follow cycle {}", self.cycle);
+        assert_eq!(
+            write.seq,
+            self.last_write.next(),
+            "write does not follow write {}",
+            self.last_write
+        );
         assert!(
-            matches!(write.ops.last(), Some(RowOp::Put(row)) if row.key == RowKey::LastCycle),
-            "write {} does not end with its cycle row",
-            write.cycle
+            matches!(write.ops.last(), Some(RowOp::Put(row)) if row.key == RowKey::LastWrite),
+            "write {} does not end with its sequence number",
+            write.seq
         );
         for op in write.ops {
             self.apply_op(op);
         }
-        self.cycle = write.cycle;
+        self.last_write = write.seq;
     }
 
     fn apply_op(&mut self, op: RowOp) {
@@ -96,8 +101,8 @@ impl MemoryDisk {
 
     /// The sequence number of the last applied write.
     #[must_use]
-    pub const fn cycle(&self) -> Cycle {
-        self.cycle
+    pub const fn last_write(&self) -> WriteSeq {
+        self.last_write
     }
 
     /// All rows, ordered by key.

@@ -36,7 +36,7 @@
 //!     let mut replies = std::mem::take(&mut output.replies);
 //!     while let Some(write) = output.write.take() {
 //!         disk.apply(&write);
-//!         store.handle(&envelope(Input::Durable(write.cycle)), output);
+//!         store.handle(&envelope(Input::Durable(write.seq)), output);
 //!         replies.append(&mut output.replies);
 //!     }
 //!     replies

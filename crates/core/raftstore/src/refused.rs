@@ -28,7 +28,7 @@ pub enum Refused {
     ImpossibleMessage,
     /// The host reported completion of a write that is not in flight.
     #[error("a completion for an unknown write")]
-    UnknownCycle,
+    UnknownWrite,
     /// The injected bug is not in the store's registry. The store keeps its current rules.
     #[error("an unknown injected bug")]
     UnknownRules,

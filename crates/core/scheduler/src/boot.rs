@@ -4,7 +4,7 @@ use raftstore::rows::{self as store_rows, Content, StoreIdent};
 use types::{
     disk::{DISK_VERSION, DiskImage, RowKey, RowOp, Table},
     event::EventId,
-    id::Cycle,
+    id::WriteSeq,
     io::{BootConfig, Output, Stop},
     sorted::{SortedMap, SortedSet},
     store::Region,
@@ -103,8 +103,8 @@ impl Scheduler {
             is_prepared: false,
             changed_regions: SortedSet::new(),
             changed_stores: SortedSet::new(),
-            written: Cycle::ZERO,
-            durable: Cycle::ZERO,
+            written: WriteSeq::ZERO,
+            durable: WriteSeq::ZERO,
             refused: SortedMap::new(),
         };
         if let Err(refused) = scheduler.select_rules(config.rules.as_deref()) {
@@ -146,7 +146,7 @@ impl Scheduler {
         if let Some(next) = next_region {
             self.region_ids = Some(RegionIds::starting_at(next));
         }
-        self.written = store_rows::last_cycle(image)?;
+        self.written = store_rows::last_write(image)?;
         self.durable = self.written;
         for RegionRow { mut info, requested } in regions {
             let region = info.id();

@@ -58,7 +58,7 @@
 //!     key: b"k".to_vec().into(),
 //! };
 //! let inputs = vec![
-//!     Delivered { event, input: Input::Durable(write.cycle) },
+//!     Delivered { event, input: Input::Durable(write.seq) },
 //!     Delivered { event, input: Input::FindRoute(request) },
 //! ];
 //! scheduler.handle(&Envelope { now, inputs }, &mut output);

@@ -4,7 +4,7 @@ use serde::Serialize;
 use types::{
     admin::{AdminError, AdminState},
     event::EventId,
-    id::{Cycle, RegionId},
+    id::{RegionId, WriteSeq},
     scheduler::{OperatorEnd, OperatorReason, OperatorStep, OperatorView, SchedulerOptions},
     store::{PeerMeta, RegionEpoch},
     time::StoreTime,
@@ -46,7 +46,7 @@ pub struct Operator {
     request: Option<EventId>,
     /// The write that will persist the operator, if it is not durable yet. No step is sent before
     /// then, because a restart would forget a replica that it has added.
-    pub(crate) unsaved_until: Option<Cycle>,
+    pub(crate) unsaved_until: Option<WriteSeq>,
 }
 
 /// The action to take for an operator after a region heartbeat.

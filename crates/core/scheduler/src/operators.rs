@@ -5,7 +5,7 @@ use std::collections::VecDeque;
 use serde::Serialize;
 use types::{
     admin::AdminReply,
-    id::{Cycle, RegionId, StoreId},
+    id::{RegionId, StoreId, WriteSeq},
     scheduler::{FromScheduler, OperatorEnd, OperatorReason, OperatorStep, OperatorView},
     sorted::SortedMap,
     time::StoreTime,
@@ -140,11 +140,11 @@ impl Operators {
         true
     }
 
-    /// Releases the operators that the write `cycle` has persisted, and returns their regions.
-    pub(crate) fn on_durable(&mut self, cycle: Cycle) -> Vec<RegionId> {
+    /// Releases the operators that the write `seq` has persisted, and returns their regions.
+    pub(crate) fn on_durable(&mut self, seq: WriteSeq) -> Vec<RegionId> {
         let mut saved = Vec::new();
         for (region, operator) in self.running.iter_mut() {
-            if operator.unsaved_until.take_if(|until| *until <= cycle).is_some() {
+            if operator.unsaved_until.take_if(|until| *until <= seq).is_some() {
                 saved.push(*region);
             }
         }

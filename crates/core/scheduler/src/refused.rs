@@ -49,7 +49,7 @@ pub enum Refused {
     InvalidRequest,
     /// A disk write was reported as durable, but it is not the write in progress.
     #[error("a completion for an unknown write")]
-    UnknownCycle,
+    UnknownWrite,
     /// No injected bug has the requested name. The current rules stay in effect.
     #[error("an unknown injected bug")]
     UnknownRules,

@@ -171,7 +171,7 @@ pub(crate) fn decode_image(image: &DiskImage) -> Result<LoadedRows, Stop> {
 fn load_row(loaded: &mut LoadedRows, row: &Row) -> Result<(), Stop> {
     match (&row.key, rows::decode(row)?) {
         (RowKey::StoreIdent, Content::StoreIdent(ident)) => loaded.ident = Some(ident),
-        (RowKey::LastCycle, _) => {}
+        (RowKey::LastWrite, _) => {}
         (RowKey::Scheduler(key), Content::Scheduler(bytes)) => match key {
             SchedulerKey::Ids => loaded.ids = Some(decode_value(&bytes)?),
             SchedulerKey::RegionIds => loaded.next_region = Some(decode_value(&bytes)?),

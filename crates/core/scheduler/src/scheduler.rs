@@ -9,7 +9,7 @@ use types::{
     codec,
     disk::{DiskWrite, RowKey, RowOp},
     event::EventId,
-    id::{Cycle, Incarnation, PeerId, RegionId, StoreId},
+    id::{Incarnation, PeerId, RegionId, StoreId, WriteSeq},
     io::{Delivered, Envelope, Input, Output},
     scheduler::{
         FromScheduler, OperatorEnd, OperatorReason, OperatorRequest, OperatorStep, RegionHeartbeat,
@@ -84,9 +84,9 @@ pub struct Scheduler {
     /// Stores that changed since their row was written.
     pub(crate) changed_stores: SortedSet<StoreId>,
     /// The sequence number of the last disk write that was started.
-    pub(crate) written: Cycle,
+    pub(crate) written: WriteSeq,
     /// The sequence number of the last durable disk write. At most one write is in progress.
-    pub(crate) durable: Cycle,
+    pub(crate) durable: WriteSeq,
     pub(crate) refused: SortedMap<Refused, u64>,
 }
 
@@ -161,7 +161,7 @@ impl Scheduler {
     fn handle_input(&mut self, delivered: &Delivered, output: &mut Output) -> Result<(), Refused> {
         match &delivered.input {
             Input::Wake => Ok(()),
-            Input::Durable(cycle) => self.on_durable(*cycle, output),
+            Input::Durable(seq) => self.on_durable(*seq, output),
             Input::ToScheduler { from, message } => self.handle_message(*from, message, output),
             Input::FindRoute(request) => {
                 output.routes.push(self.find_route(request));
@@ -194,16 +194,16 @@ impl Scheduler {
         Ok(())
     }
 
-    fn on_durable(&mut self, cycle: Cycle, output: &mut Output) -> Result<(), Refused> {
-        if cycle != self.written || self.written == self.durable {
-            return Err(Refused::UnknownCycle);
+    fn on_durable(&mut self, seq: WriteSeq, output: &mut Output) -> Result<(), Refused> {
+        if seq != self.written || self.written == self.durable {
+            return Err(Refused::UnknownWrite);
         }
-        self.durable = cycle;
+        self.durable = seq;
         self.ids.on_durable();
         if let Some(region_ids) = &mut self.region_ids {
             region_ids.on_durable();
         }
-        for region in self.operators.on_durable(cycle) {
+        for region in self.operators.on_durable(seq) {
             if let Some(info) = self.cluster.map().get(region) {
                 let step = self.operators.advance_operator(info, self.table, self.now);
                 output.from_scheduler.extend(step);
@@ -589,8 +589,8 @@ impl Scheduler {
             return None;
         }
         self.written = self.written.next();
-        let cycle = self.written;
-        ops.push(rows::put_meta_op(RowKey::LastCycle, &Content::LastCycle(cycle)));
-        Some(DiskWrite { cycle, ops })
+        let seq = self.written;
+        ops.push(rows::put_meta_op(RowKey::LastWrite, &Content::LastWrite(seq)));
+        Some(DiskWrite { seq, ops })
     }
 }

@@ -168,7 +168,7 @@ fn changes_are_batched_while_write_is_pending() {
     assert_eq!(rig.pending_write.as_ref(), Some(&first));
     rig.complete_write();
     let second = rig.pending_write.as_ref().expect("expected a second write");
-    assert_eq!((first.cycle.get(), second.cycle.get()), (1, 2));
+    assert_eq!((first.seq.get(), second.seq.get()), (1, 2));
     rig.complete_write();
     assert_eq!(rig.pending_write, None);
     let keys: Vec<RowKey> = rig.disk.image().rows.into_iter().map(|row| row.key).collect();
@@ -176,7 +176,7 @@ fn changes_are_batched_while_write_is_pending() {
     let region = first_region().id;
     let expected = [
         RowKey::StoreIdent,
-        RowKey::LastCycle,
+        RowKey::LastWrite,
         row(SchedulerKey::Ids),
         row(SchedulerKey::Store { store: store(1) }),
         row(SchedulerKey::Store { store: store(4) }),
@@ -222,7 +222,7 @@ fn boot_fails_on_corrupt_or_foreign_disk() {
         let found = try_boot(&flipped, StoreId::SCHEDULER).map(|_| ());
         assert!(matches!(found, Err(Stop::CorruptRow { .. })), "row {at}: {found:?}");
     }
-    for key in [RowKey::StoreIdent, RowKey::LastCycle, RowKey::Scheduler(SchedulerKey::Ids)] {
+    for key in [RowKey::StoreIdent, RowKey::LastWrite, RowKey::Scheduler(SchedulerKey::Ids)] {
         let mut without = image.clone();
         without.rows.retain(|row| row.key != key);
         let found = try_boot(&without, StoreId::SCHEDULER).map(|_| ());

@@ -2,7 +2,7 @@
 
 use scheduler::{Refused, heartbeat::MAX_PEERS, region::RegionInfo, rng::Rng};
 use types::{
-    id::{Cycle, MAX_SAFE, PeerId, RegionId, StoreId},
+    id::{MAX_SAFE, PeerId, RegionId, StoreId, WriteSeq},
     io::Input,
     raft::Term,
     scheduler::{
@@ -134,8 +134,8 @@ fn unexpected_inputs_are_rejected() {
         step: OperatorStep::Split { key: None },
     };
     assert_rejected(&mut rig, &Input::FromScheduler(step), Refused::StoreInput);
-    assert_rejected(&mut rig, &Input::Durable(Cycle::new(77)), Refused::UnknownCycle);
-    assert_rejected(&mut rig, &Input::Durable(Cycle::new(1)), Refused::UnknownCycle);
+    assert_rejected(&mut rig, &Input::Durable(WriteSeq::new(77)), Refused::UnknownWrite);
+    assert_rejected(&mut rig, &Input::Durable(WriteSeq::new(1)), Refused::UnknownWrite);
     let rules = Input::Rules(Some("no such rules".to_owned()));
     assert_rejected(&mut rig, &rules, Refused::UnknownRules);
 }

@@ -159,7 +159,7 @@ impl Harness {
             return Output::default();
         };
         self.disk.apply(&write);
-        self.deliver(vec![Input::Durable(write.cycle)])
+        self.deliver(vec![Input::Durable(write.seq)])
     }
 
     /// Crashes the scheduler, losing any pending write, and restarts it from its disk.

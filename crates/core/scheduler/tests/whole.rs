@@ -60,7 +60,7 @@ impl TestCluster {
         if let Some(write) = output.write {
             let (_, disk) = self.stores.get_mut(&id).expect("store should exist");
             disk.apply(&write);
-            self.queue.push_back((id, Input::Durable(write.cycle)));
+            self.queue.push_back((id, Input::Durable(write.seq)));
         }
         for message in output.messages {
             self.queue.push_back((message.to.store, Input::Message(message)));

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use strum::VariantArray;
 
 use crate::{
-    id::{ClientId, Cycle, RegionId, StoreId},
+    id::{ClientId, RegionId, StoreId, WriteSeq},
     raft::LogIndex,
     store::ColumnFamily,
 };
@@ -72,7 +72,7 @@ pub enum RowKey {
     /// In [`Table::Meta`]: the store's ID.
     StoreIdent,
     /// In [`Table::Meta`]: the number of the last transaction.
-    LastCycle,
+    LastWrite,
     /// In [`Table::RaftLog`]: consecutive entries.
     RaftLog {
         region: RegionId,
@@ -117,7 +117,7 @@ impl RowKey {
     #[must_use]
     pub const fn table(&self) -> Table {
         match self {
-            Self::StoreIdent | Self::LastCycle => Table::Meta,
+            Self::StoreIdent | Self::LastWrite => Table::Meta,
             Self::RaftLog { .. } => Table::RaftLog,
             Self::RaftState { .. } => Table::RaftState,
             Self::ApplyState { .. } => Table::ApplyState,
@@ -173,11 +173,11 @@ pub enum RowOp {
     DeleteRange { from: RowKey, to: RowKey },
 }
 
-/// An atomic disk transaction. Its last operation writes [`RowKey::LastCycle`].
+/// An atomic disk transaction. Its last operation writes [`RowKey::LastWrite`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct DiskWrite {
     /// The transaction number, one greater than the previous write's.
-    pub cycle: Cycle,
+    pub seq: WriteSeq,
     /// The operations, applied in order.
     pub ops: Vec<RowOp>,
 }

@@ -132,7 +132,7 @@ number! {
 number! {
     /// The sequence number of a store's disk transaction, starting at 1. Zero means that nothing
     /// has been written yet.
-    Cycle, ""
+    WriteSeq, ""
 }
 
 number! {

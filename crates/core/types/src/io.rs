@@ -8,7 +8,7 @@ use crate::{
     admin::{AdminReply, LeaderActivity},
     disk::{DiskWrite, Table},
     event::EventId,
-    id::{Cycle, Incarnation, RegionId, StoreId},
+    id::{Incarnation, RegionId, StoreId, WriteSeq},
     raft::{Dialect, LogIndex, Term},
     scheduler::{
         FromScheduler, OperatorRequest, RouteReply, RouteRequest, SchedulerOptions, ToScheduler,
@@ -103,7 +103,7 @@ pub enum Input {
     Message(StoreMessage),
     Request(Request),
     /// The disk write with this sequence number is durable.
-    Durable(Cycle),
+    Durable(WriteSeq),
     Admin(AdminRequest),
     /// New options for a store. Options that cannot change at runtime are ignored.
     Options(StoreOptions),

@@ -8,7 +8,7 @@ use crate::{
     codec,
     disk::{Field, Row},
     event::EventId,
-    id::{Cycle, Incarnation, PeerId, RegionId, StoreId},
+    id::{Incarnation, PeerId, RegionId, StoreId, WriteSeq},
     raft::{ConfState, Entry, HardState, LogIndex, LogPosition, MessageKind, RaftFact, Role, Term},
     store::{ColumnFamily, Region, RequestId},
     time::StoreTime,
@@ -165,9 +165,9 @@ pub struct StoreView {
     /// The time on the store's clock when it last handled inputs.
     pub now: StoreTime,
     /// The sequence number of the last disk write that was started.
-    pub written: Cycle,
+    pub written: WriteSeq,
     /// The sequence number of the last disk write that is durable.
-    pub durable: Cycle,
+    pub durable: WriteSeq,
     /// The store's peers, sorted by region.
     pub peers: Vec<PeerView>,
 }

@@ -67,8 +67,8 @@ fn describe_replica_comparison(report: &Report) -> &'static str {
 }
 
 fn print_store(summary: &StoreSummary) {
-    let StoreSummary { store, rows, cycle, pairs, .. } = summary;
-    println!("  {store}: {rows} rows after cycle {cycle}, {pairs} keys");
+    let StoreSummary { store, rows, last_write, pairs, .. } = summary;
+    println!("  {store}: {rows} rows after write {last_write}, {pairs} keys");
     for region in &summary.regions {
         println!(
             "      {}: term {}, commit {}, last {}, applied {}; {} entries in {} runs",
@@ -145,7 +145,7 @@ mod tests {
 
     #[test]
     fn corrupt_row_fails_audit() {
-        let row = Row { key: RowKey::LastCycle, value: RowValue { bytes: vec![1].into(), crc: 7 } };
+        let row = Row { key: RowKey::LastWrite, value: RowValue { bytes: vec![1].into(), crc: 7 } };
         let disks = [(StoreId::new(1), DiskImage { rows: vec![row] })];
         let error =
             run_check_disk_on("damaged", &types::export::encode(&disks)).expect_err("must fail");

@@ -187,7 +187,7 @@ mod tests {
     use bytes::Bytes;
     use raftstore::rows::{self, Content};
     use types::{
-        id::Cycle,
+        id::WriteSeq,
         raft::{Entry, EntryKind, LogPosition, Term},
     };
 
@@ -211,8 +211,8 @@ mod tests {
     }
 
     fn single_disk_change(ops: Vec<RowOp>) -> DiskChange {
-        let cycle = Cycle::new(1);
-        let mut all: Vec<DiskChange> = disk_changes(&DiskWrite { cycle, ops }).collect();
+        let seq = WriteSeq::new(1);
+        let mut all: Vec<DiskChange> = disk_changes(&DiskWrite { seq, ops }).collect();
         assert_eq!(all.len(), 1);
         all.remove(0)
     }
@@ -250,8 +250,8 @@ mod tests {
         let removal = RowOp::DeleteRange { from: data(""), to: data("z") };
         let keys = |ops: [&RowOp; 2]| {
             let ops = ops.into_iter().cloned().collect();
-            let cycle = Cycle::new(1);
-            data_change(&DiskWrite { cycle, ops }).put
+            let seq = WriteSeq::new(1);
+            data_change(&DiskWrite { seq, ops }).put
         };
         assert!(keys([&put, &removal]).is_empty());
         assert_eq!(keys([&removal, &put]), [(cf, Bytes::from_static(b"k"))]);

@@ -179,7 +179,7 @@ mod tests {
     use bytes::Bytes;
     use types::{
         disk::{Row, RowValue},
-        id::Cycle,
+        id::WriteSeq,
     };
 
     use super::*;
@@ -192,8 +192,8 @@ mod tests {
     }
 
     fn disk_write(ops: Vec<RowOp>) -> DiskWrite {
-        let cycle = Cycle::new(1);
-        DiskWrite { cycle, ops }
+        let seq = WriteSeq::new(1);
+        DiskWrite { seq, ops }
     }
 
     fn log_start_key(region: RegionId) -> RowKey {
@@ -209,7 +209,7 @@ mod tests {
         let vote = disk_write(vec![put_for(|region| RowKey::RaftState { region })]);
         assert!(has_raft_state(&entries) && has_raft_state(&vote));
         // These two rows are not Raft state, because they can be rebuilt from the log.
-        assert!(!has_raft_state(&disk_write(vec![applied(), put(RowKey::LastCycle)])));
+        assert!(!has_raft_state(&disk_write(vec![applied(), put(RowKey::LastWrite)])));
         let delete_log =
             || RowOp::DeleteRange { from: log_start_key(REGION), to: log_start_key(REGION.next()) };
         let snapshot = disk_write(vec![delete_log(), applied()]);

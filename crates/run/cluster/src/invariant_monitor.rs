@@ -5,7 +5,7 @@
 //!
 //! The monitor cannot read the disks. It takes each write's contents from the output that issues
 //! it, and its completion from the corresponding event. When a crashed store restarts, the disk's
-//! last cycle shows which in-flight writes survived. The disk is trusted even if it contains a
+//! last write shows which in-flight writes survived. The disk is trusted even if it contains a
 //! write that appeared in no output. Tracking individual keys would require a copy of all data, so
 //! the monitor does not check invariant M10 (a disk holds no keys outside its regions).
 
@@ -14,7 +14,7 @@ use std::collections::VecDeque;
 use invariants::{Checker, Counts, DiskChange, Moment, Observation, Violation};
 use types::{
     disk::DiskWrite,
-    id::{Cycle, StoreId},
+    id::{StoreId, WriteSeq},
     io::Output,
     sorted::SortedMap,
     store::{Region, Request},
@@ -36,9 +36,9 @@ pub(crate) struct InvariantMonitor {
 struct Disk {
     /// The sequence number of the last write that the store started. After a restart, it is
     /// initially that of the last write on the disk.
-    last: Cycle,
+    last: WriteSeq,
     /// Writes that may not be durable yet, and their changes.
-    pending: VecDeque<(Cycle, Vec<DiskChange>)>,
+    pending: VecDeque<(WriteSeq, Vec<DiskChange>)>,
     /// Whether the disk contains a write that the monitor never saw in any of the store's outputs.
     has_unknown_write: bool,
 }
@@ -91,15 +91,15 @@ impl InvariantMonitor {
 
     fn on_write_started(&mut self, store: StoreId, write: &DiskWrite) {
         let disk = self.disks.entry(store).or_default();
-        disk.last = write.cycle;
-        disk.pending.push_back((write.cycle, disk_changes(write).collect()));
+        disk.last = write.seq;
+        disk.pending.push_back((write.seq, disk_changes(write).collect()));
     }
 
-    /// Observes that a store's writes up to `cycle` are durable, before the store is notified.
-    pub(crate) fn on_durable(&mut self, moment: Moment, store: StoreId, cycle: Cycle) {
+    /// Observes that a store's writes up to `seq` are durable, before the store is notified.
+    pub(crate) fn on_durable(&mut self, moment: Moment, store: StoreId, seq: WriteSeq) {
         let disk = self.disks.entry(store).or_default();
         let mut done = Vec::new();
-        while let Some((_, changes)) = disk.pending.pop_front_if(|(pending, _)| *pending <= cycle) {
+        while let Some((_, changes)) = disk.pending.pop_front_if(|(pending, _)| *pending <= seq) {
             done.extend(changes);
         }
         for change in &done {
@@ -112,14 +112,14 @@ impl InvariantMonitor {
         self.observe(moment, store, Observation::Down);
     }
 
-    /// Observes a starting store whose disk contains the writes up to `cycle`.
-    pub(crate) fn on_loaded(&mut self, moment: Moment, store: StoreId, cycle: Cycle) {
-        self.on_durable(moment, store, cycle);
+    /// Observes a starting store whose disk contains the writes up to `seq`.
+    pub(crate) fn on_loaded(&mut self, moment: Moment, store: StoreId, seq: WriteSeq) {
+        self.on_durable(moment, store, seq);
         let disk = self.disks.entry(store).or_default();
         disk.pending.clear();
         // `has_unknown_write` stays set if the store crashes again before its first output.
-        disk.has_unknown_write |= cycle > disk.last;
-        disk.last = cycle;
+        disk.has_unknown_write |= seq > disk.last;
+        disk.last = seq;
     }
 
     fn observe(&mut self, moment: Moment, store: StoreId, observation: Observation<'_>) {

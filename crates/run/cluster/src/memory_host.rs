@@ -13,7 +13,7 @@ use raftstore::{image::MemoryDisk, rows};
 use serde::{Deserialize, Serialize};
 use types::{
     disk::DiskImage,
-    id::{Cycle, StoreId},
+    id::{StoreId, WriteSeq},
     io::{Output, Stop},
     sorted::SortedMap,
 };
@@ -28,8 +28,8 @@ use crate::{
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Report {
     Loaded {
-        /// The cycle number of the last write that is durable on the disk.
-        cycle: Cycle,
+        /// The sequence number of the last write that is durable on the disk.
+        last_write: WriteSeq,
         /// The disk contents, if [`HostEffect::Load`] requested them.
         image: Option<DiskImage>,
     },
@@ -43,8 +43,8 @@ impl Report {
     /// Builds the report for loading a disk that contains `image`.
     #[must_use]
     pub fn from_load(image: &DiskImage, wants_image: bool) -> Self {
-        rows::last_cycle(image).map_or_else(Self::LoadFailed, |cycle| Self::Loaded {
-            cycle,
+        rows::last_write(image).map_or_else(Self::LoadFailed, |last_write| Self::Loaded {
+            last_write,
             image: wants_image.then(|| image.clone()),
         })
     }
@@ -85,7 +85,7 @@ impl MemoryHost {
             if let Some(write) = late.as_ref().and_then(|late| late.write.as_ref()) {
                 // Remove the write from the queue, because delivering the late output will queue it
                 // again.
-                machine.unqueue_write(write.cycle);
+                machine.unqueue_write(write.seq);
             }
             match conductor.pending_load(store) {
                 Some(wants_image) => host.load_disk(store, wants_image),
@@ -166,8 +166,8 @@ impl MemoryHost {
         report: Report,
     ) -> Option<Stop> {
         let stop = match report {
-            Report::Loaded { cycle, image } => {
-                conductor.on_disk_loaded(store, cycle, image);
+            Report::Loaded { last_write, image } => {
+                conductor.on_disk_loaded(store, last_write, image);
                 None
             }
             Report::LoadFailed(stop) => {
@@ -203,7 +203,7 @@ impl MemoryHost {
         if let Some(machine) = self.machines.get_mut(&store)
             && !conductor.is_disk_full(store)
         {
-            machine.flush_all(|write| conductor.on_write_done(store, write.cycle));
+            machine.flush_all(|write| conductor.on_write_done(store, write.seq));
         }
     }
 
@@ -271,7 +271,7 @@ impl MemoryHost {
 pub fn report_late(conductor: &mut Conductor, pending: PendingIo) {
     match pending {
         PendingIo::Output { store } => conductor.on_store_late(store),
-        PendingIo::Disk { store, cycle } => conductor.on_write_late(store, cycle),
+        PendingIo::Disk { store, seq } => conductor.on_write_late(store, seq),
         PendingIo::Load { store } => conductor.on_load_late(store),
     }
 }

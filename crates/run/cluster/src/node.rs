@@ -13,7 +13,7 @@ use types::{
     data::DataReport,
     disk::{DiskImage, DiskWrite},
     event::EventId,
-    id::{Cycle, StoreId},
+    id::{StoreId, WriteSeq},
     io::{BootConfig, Envelope, Output, Stop},
     time::StoreTime,
     view::{Fact, FactBody},
@@ -181,7 +181,7 @@ pub(crate) struct Machine {
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct NoSuchWrite {
     /// The sequence number of the last write that reached the disk.
-    pub(crate) last: Cycle,
+    pub(crate) last: WriteSeq,
 }
 
 impl Machine {
@@ -216,8 +216,8 @@ impl Machine {
         self.writing.push(write);
     }
 
-    pub(crate) fn unqueue_write(&mut self, cycle: Cycle) {
-        self.writing.retain(|write| write.cycle != cycle);
+    pub(crate) fn unqueue_write(&mut self, seq: WriteSeq) {
+        self.writing.retain(|write| write.seq != seq);
     }
 
     /// The number of writes that are not on disk yet.
@@ -282,19 +282,19 @@ impl Machine {
         })
     }
 
-    /// Persists the pending writes up to sequence number `cycle`, passing each to `done`.
+    /// Persists the pending writes up to sequence number `seq`, passing each to `done`.
     pub(crate) fn flush(
         &mut self,
-        cycle: Cycle,
+        seq: WriteSeq,
         mut done: impl FnMut(&DiskWrite),
     ) -> Result<(), NoSuchWrite> {
-        let count = self.writing.iter().take_while(|write| write.cycle <= cycle).count();
+        let count = self.writing.iter().take_while(|write| write.seq <= seq).count();
         for write in self.writing.drain(..count) {
             done(&write);
             self.disk.apply_owned(Arc::unwrap_or_clone(write));
         }
-        let last = self.disk.cycle();
-        if last < cycle {
+        let last = self.disk.last_write();
+        if last < seq {
             return Err(NoSuchWrite { last });
         }
         Ok(())

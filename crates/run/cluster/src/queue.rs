@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize, Serializer};
 use types::{
     admin::AdminId,
     event::OutputId,
-    id::{ClientId, Cycle, OperationId, StoreId},
+    id::{ClientId, OperationId, StoreId, WriteSeq},
     io::Output,
     scheduler::{FromScheduler, OperatorRequest, RouteReply, RouteRequest, ToScheduler},
     store::{AdminRequest, Reply, Request, RequestId, StoreMessage},
@@ -69,7 +69,7 @@ pub(crate) enum Event {
     /// A paused store resumes.
     Resumed { store: StoreId },
     /// A write becomes durable.
-    Durable { store: StoreId, cycle: Cycle },
+    Durable { store: StoreId, seq: WriteSeq },
     /// The output of a store that missed its round's deadline arrives.
     LateOutput { store: StoreId, output: Box<Output> },
     /// A client's request reaches a store.
@@ -109,7 +109,7 @@ pub(crate) enum EventName {
     Boot(StoreId),
     Wake(StoreId),
     Message(OutputId, StoreId, StoreId, bool),
-    Durable(StoreId, Cycle),
+    Durable(StoreId, WriteSeq),
     LateOutput(StoreId),
     Request(StoreId, RequestId),
     Reply(StoreId, RequestId),
@@ -152,7 +152,7 @@ impl Event {
                 let frame = &flight.frame;
                 EventName::Message(frame.id, frame.from, frame.to, frame.duplicate)
             }
-            Self::Durable { store, cycle } => EventName::Durable(*store, *cycle),
+            Self::Durable { store, seq } => EventName::Durable(*store, *seq),
             Self::LateOutput { store, .. } => EventName::LateOutput(*store),
             Self::Request { store, request } => EventName::Request(*store, request.id),
             Self::Reply { from, reply } => EventName::Reply(*from, reply.id),

@@ -3,7 +3,7 @@
 use serde::Serialize;
 use types::{
     event::EventId,
-    id::{Cycle, Incarnation, StoreId},
+    id::{Incarnation, StoreId, WriteSeq},
     io::{Delivered, Stop},
     time::{StoreClock, StoreTime, VirtualTime},
 };
@@ -84,7 +84,7 @@ pub(crate) struct Timer {
 /// An in-flight disk transaction.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize)]
 pub(crate) struct OpenWrite {
-    pub(crate) cycle: Cycle,
+    pub(crate) seq: WriteSeq,
     /// The completion event, or `None` if the write is late or has failed.
     pub(crate) due: Option<Key>,
     /// Whether the write failed because the disk is full. It is retried when there is space.
@@ -125,26 +125,22 @@ impl Slot {
     }
 
     /// Starts a disk transaction that completes at `due`, or fails it if the disk is full.
-    pub(crate) fn start_write(&mut self, cycle: Cycle, due: VirtualTime, queue: &mut Queue) {
+    pub(crate) fn start_write(&mut self, seq: WriteSeq, due: VirtualTime, queue: &mut Queue) {
         let store = self.id;
         let fails = self.is_full;
-        assert!(
-            self.write.is_none(),
-            "{store} writes cycle {cycle} while {:?} is open",
-            self.write
-        );
+        assert!(self.write.is_none(), "{store} issues write {seq} while {:?} is open", self.write);
         let due = due.max(self.stalled_until.unwrap_or_default());
-        let due = (!fails).then(|| queue.push(due, Event::Durable { store, cycle }));
-        self.write = Some(OpenWrite { cycle, due, fails });
+        let due = (!fails).then(|| queue.push(due, Event::Durable { store, seq }));
+        self.write = Some(OpenWrite { seq, due, fails });
     }
 
     /// Stalls the disk until `until`, which also delays the in-flight write.
     pub(crate) fn stall_disk(&mut self, until: VirtualTime, queue: &mut Queue) {
         self.stalled_until = Some(until);
-        if let Some(OpenWrite { cycle, due: Some(key), .. }) = self.write {
+        if let Some(OpenWrite { seq, due: Some(key), .. }) = self.write {
             queue.remove(key);
             self.write = None;
-            self.start_write(cycle, key.due, queue);
+            self.start_write(seq, key.due, queue);
         }
     }
 

@@ -18,7 +18,7 @@ use protocol::storage;
 use raftstore::rows;
 use types::{
     disk::{DiskImage, DiskWrite, Table},
-    id::Cycle,
+    id::WriteSeq,
     io::{Output, Stop},
 };
 use wasm_bindgen_futures::spawn_local;
@@ -154,7 +154,7 @@ impl StoreWorker {
             while let Some(write) = worker.dequeue_write() {
                 worker.wait_for_space().await;
                 match disk.write(&write).await {
-                    Ok(()) => CONDUCTOR.send(&FromStore::Durable(write.cycle)),
+                    Ok(()) => CONDUCTOR.send(&FromStore::Durable(write.seq)),
                     Err(stop) => {
                         worker.server.take();
                         CONDUCTOR.send(&FromStore::Ended(stop));
@@ -218,7 +218,7 @@ impl OpenDisk {
             };
             backoff.report_and_wait(error).await?;
             // The browser may have closed the connection, and may have deleted the data as well.
-            match self.reopen(write.cycle).await {
+            match self.reopen(write.seq).await {
                 Ok(true) => return Ok(()),
                 Ok(false) => {}
                 Err(error) => backoff.report_and_wait(error).await?,
@@ -226,24 +226,24 @@ impl OpenDisk {
         }
     }
 
-    /// Reopens the disk and returns whether the write numbered `cycle` is already durable. Fails
-    /// unless the last write on the disk has the number `cycle` or the preceding one.
-    async fn reopen(&self, cycle: Cycle) -> Result<bool, DiskError> {
+    /// Reopens the disk and returns whether the write numbered `seq` is already durable. Fails
+    /// unless the last write on the disk has the number `seq` or the preceding one.
+    async fn reopen(&self, seq: WriteSeq) -> Result<bool, DiskError> {
         let disk = Disk::open(&self.name).await?;
-        let found = last_cycle(&disk.load().await?)?;
+        let found = last_write(&disk.load().await?)?;
         self.disk.replace(Rc::new(disk));
-        if found == cycle || found.next() == cycle {
-            return Ok(found == cycle);
+        if found == seq || found.next() == seq {
+            return Ok(found == seq);
         }
         Err(DiskError::BadRow {
             table: Table::Meta,
-            reason: format!("cannot write cycle {cycle} after cycle {found}"),
+            reason: format!("write {seq} cannot follow write {found}"),
         })
     }
 }
 
-fn last_cycle(image: &DiskImage) -> Result<Cycle, DiskError> {
-    rows::last_cycle(image)
+fn last_write(image: &DiskImage) -> Result<WriteSeq, DiskError> {
+    rows::last_write(image)
         .map_err(|stop| DiskError::BadRow { table: Table::Meta, reason: stop.to_string() })
 }
 

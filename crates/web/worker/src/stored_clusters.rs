@@ -12,7 +12,7 @@ use protocol::{ClusterName, StorageUse, storage};
 use types::{
     ENGINE_VERSION,
     disk::{DiskImage, DiskWrite, RowOp},
-    id::{Cycle, StoreId},
+    id::{StoreId, WriteSeq},
     settings,
 };
 use wasm_bindgen::{JsCast, JsValue};
@@ -143,7 +143,7 @@ async fn write_new_cluster(cluster: &ClusterName, new: NewCluster) -> Result<(),
         let _lock = lock_disk(&name).await?;
         let ops = image.rows.into_iter().map(RowOp::Put).collect();
         let disk = Disk::open_or_create(&name).await?;
-        disk.write(&DiskWrite { cycle: Cycle::ZERO, ops }).await?;
+        disk.write(&DiskWrite { seq: WriteSeq::ZERO, ops }).await?;
     }
     let chunks: Vec<Chunk> = new.recording.into_iter().map(Chunk::from_earlier_segments).collect();
     db.create(&new.saved, &chunks).await

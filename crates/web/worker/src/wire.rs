@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 use types::{
     codec,
     disk::DiskImage,
-    id::{Cycle, Incarnation, StoreId},
+    id::{Incarnation, StoreId, WriteSeq},
     io::Stop,
     time::VirtualTime,
     verdict::HistoryCheck,
@@ -158,8 +158,8 @@ pub enum StoreDisk {
 pub enum FromStore {
     /// The result of loading the disk or of a call. Any write in the output has been queued.
     Report(Report),
-    /// The disk write with this cycle number has been persisted.
-    Durable(Cycle),
+    /// The disk write with this sequence number has been persisted.
+    Durable(WriteSeq),
     /// Browser storage is full. The store will retry.
     StorageFull,
     /// Another worker still holds the disk's lock. The store keeps waiting.

@@ -13,7 +13,7 @@ use raftstore::{
 use types::{
     disk::{DiskImage, DiskWrite, Row, RowKey, RowOp},
     event::EventId,
-    id::{ClientId, Cycle, Incarnation, PeerId, RegionId, StoreId},
+    id::{ClientId, Incarnation, PeerId, RegionId, StoreId, WriteSeq},
     io::{BootConfig, Delivered, Envelope, Input, Output, Stop, StoreOptions},
     raft::{AppendResult, LogIndex, Message, MessageBody, Role},
     scheduler::{OperatorStep, ToScheduler},
@@ -398,9 +398,9 @@ impl TestEnv {
         node.wake_at = output.wake_at.expect("wake_at should be set");
         if let Some(write) = output.write {
             assert!(node.in_flight.is_none(), "two writes in flight");
-            assert_eq!(write.cycle, node.disk.cycle().next());
+            assert_eq!(write.seq, node.disk.last_write().next());
             node.in_flight = Some(write);
-            self.queue.push_back((id, Input::Durable(Cycle::ZERO)));
+            self.queue.push_back((id, Input::Durable(WriteSeq::ZERO)));
         }
         for mut message in output.messages {
             let lost = self.isolated.contains(&id) || self.isolated.contains(&message.to.store);
@@ -482,8 +482,8 @@ impl TestEnv {
 
     fn persist_write_and_notify_store(&mut self, n: u64) {
         self.persist_write_and_notify_observer(n);
-        let cycle = self.node(n).disk.cycle();
-        self.deliver(n, Input::Durable(cycle));
+        let seq = self.node(n).disk.last_write();
+        self.deliver(n, Input::Durable(seq));
     }
 
     /// The number of messages in flight plus the number of replies so far.

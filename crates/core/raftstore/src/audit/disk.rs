@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use types::{
     disk::{DiskImage, Row, RowKey},
-    id::{Cycle, RegionId, StoreId},
+    id::{RegionId, StoreId, WriteSeq},
     io::Stop,
     raft::{Entry, EntryKind},
 };
@@ -39,7 +39,7 @@ pub(super) fn check_disk(
     let mut summary = StoreSummary {
         store,
         rows: image.rows.len() as u64,
-        cycle: contents.cycle.unwrap_or(Cycle::ZERO),
+        last_write: contents.last_write.unwrap_or(WriteSeq::ZERO),
         pairs: contents.data.len() as u64,
         regions: Vec::new(),
     };
@@ -94,7 +94,7 @@ fn read_contents(store: StoreId, image: &DiskImage, findings: &mut Vec<Finding>)
         }
     }
     let has = |key: &RowKey| image.rows.iter().any(|row| row.key == *key);
-    for (key, row) in [(RowKey::StoreIdent, "store ident"), (RowKey::LastCycle, "last cycle")] {
+    for (key, row) in [(RowKey::StoreIdent, "store ident"), (RowKey::LastWrite, "last write")] {
         if !image.rows.is_empty() && !has(&key) {
             findings.push(Finding::Missing { store, row: row.to_owned() });
         }

@@ -11,7 +11,7 @@ use bytes::Bytes;
 use serde::{Deserialize, Serialize};
 use types::{
     disk::DiskImage,
-    id::{Cycle, PeerId, RegionId, StoreId},
+    id::{PeerId, RegionId, StoreId, WriteSeq},
     raft::{HardState, LogIndex, LogPosition},
     store::ColumnFamily,
 };
@@ -56,7 +56,7 @@ pub struct StoreSummary {
     /// The total number of rows.
     pub rows: u64,
     /// The sequence number of the last disk write.
-    pub cycle: Cycle,
+    pub last_write: WriteSeq,
     /// The number of key-value pairs.
     pub pairs: u64,
     /// One summary per initialized peer whose rows are readable, sorted by region ID.

@@ -12,7 +12,7 @@ use serde::Serialize;
 use types::{
     codec,
     disk::{DISK_VERSION, DiskImage, Field, Row, RowKey, RowValue},
-    id::{Cycle, RegionId},
+    id::{RegionId, WriteSeq},
     io::Stop,
 };
 
@@ -26,8 +26,8 @@ pub use values::{
 pub enum Content {
     /// The value of [`RowKey::StoreIdent`].
     StoreIdent(StoreIdent),
-    /// The value of [`RowKey::LastCycle`].
-    LastCycle(Cycle),
+    /// The value of [`RowKey::LastWrite`].
+    LastWrite(WriteSeq),
     /// The value of [`RowKey::RaftLog`].
     RaftLog(LogRun),
     /// The value of [`RowKey::RaftState`].
@@ -51,7 +51,7 @@ pub enum Content {
 /// Encodes a row key in TinyKV's format, with big-endian numbers. A log row uses the key of its
 /// first entry. Rows with no TinyKV equivalent use otherwise unused keys:
 ///
-/// * the last cycle: `01 04`
+/// * the last write: `01 04`
 /// * a session: `01 03 region 02 client`
 /// * a part of a snapshot: `01 03 region 03 part`
 /// * a row of the scheduler: `01 05` and its encoded key
@@ -69,7 +69,7 @@ pub fn tinykv_key(key: &RowKey) -> Bytes {
     };
     match key {
         RowKey::StoreIdent => Bytes::from_static(&[LOCAL_PREFIX, 2]),
-        RowKey::LastCycle => Bytes::from_static(&[LOCAL_PREFIX, 4]),
+        RowKey::LastWrite => Bytes::from_static(&[LOCAL_PREFIX, 4]),
         RowKey::RaftLog { region, first } => {
             let mut out = region_key(REGION_RAFT_PREFIX, *region, 1);
             out.put_u64(first.get());
@@ -123,7 +123,7 @@ pub fn encode(key: RowKey, content: &Content) -> Row {
     assert!(is_valid_content_for_key(&key, content), "{key:?} does not match its content");
     let bytes = match content {
         Content::StoreIdent(value) => encode_small_value(value),
-        Content::LastCycle(value) => encode_small_value(value),
+        Content::LastWrite(value) => encode_small_value(value),
         Content::RaftLog(value) => codec::encode(value).into(),
         Content::RaftState(value) => encode_small_value(value),
         Content::ApplyState(value) => encode_small_value(value),
@@ -146,7 +146,7 @@ fn encode_small_value<T: Serialize>(value: &T) -> Bytes {
 fn is_valid_content_for_key(key: &RowKey, content: &Content) -> bool {
     match (key, content) {
         (RowKey::StoreIdent, Content::StoreIdent(_))
-        | (RowKey::LastCycle, Content::LastCycle(_))
+        | (RowKey::LastWrite, Content::LastWrite(_))
         | (RowKey::RaftState { .. }, Content::RaftState(_))
         | (RowKey::ApplyState { .. }, Content::ApplyState(_))
         | (RowKey::Session { .. }, Content::Session(_))
@@ -187,7 +187,7 @@ pub fn decode(row: &Row) -> Result<Content, Stop> {
             check_format_version(row)?;
             codec::decode(bytes).map(Content::StoreIdent)
         }
-        RowKey::LastCycle => codec::decode(bytes).map(Content::LastCycle),
+        RowKey::LastWrite => codec::decode(bytes).map(Content::LastWrite),
         RowKey::RaftLog { .. } => codec::decode(bytes).map(Content::RaftLog),
         RowKey::RaftState { .. } => codec::decode(bytes).map(Content::RaftState),
         RowKey::ApplyState { .. } => codec::decode(bytes).map(Content::ApplyState),
@@ -232,21 +232,21 @@ fn corrupt_row_error(row: &Row, reason: &str) -> Stop {
     }
 }
 
-/// The sequence number (cycle) of the last write, or zero for an empty disk.
+/// The sequence number of the last write, or zero for an empty disk.
 ///
 /// # Errors
 ///
 /// Returns [`Stop::CorruptRow`] if the row is corrupt or is missing from a non-empty disk.
-pub fn last_cycle(image: &DiskImage) -> Result<Cycle, Stop> {
+pub fn last_write(image: &DiskImage) -> Result<WriteSeq, Stop> {
     if image.rows.is_empty() {
-        return Ok(Cycle::ZERO);
+        return Ok(WriteSeq::ZERO);
     }
-    let row = image.rows.iter().find(|row| row.key == RowKey::LastCycle);
+    let row = image.rows.iter().find(|row| row.key == RowKey::LastWrite);
     match row.map(decode).transpose()? {
-        Some(Content::LastCycle(cycle)) => Ok(cycle),
+        Some(Content::LastWrite(seq)) => Ok(seq),
         _ => Err(Stop::CorruptRow {
-            table: RowKey::LastCycle.table(),
-            reason: "the last cycle row is missing".to_owned(),
+            table: RowKey::LastWrite.table(),
+            reason: "the last-write row is missing".to_owned(),
         }),
     }
 }

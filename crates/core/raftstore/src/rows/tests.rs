@@ -81,7 +81,7 @@ fn sample_rows() -> Vec<(RowKey, Content)> {
     let data_key = RowKey::Data { cf: ColumnFamily::Default, key: Bytes::from_static(b"k") };
     vec![
         (RowKey::StoreIdent, Content::StoreIdent(ident)),
-        (RowKey::LastCycle, Content::LastCycle(Cycle::new(4))),
+        (RowKey::LastWrite, Content::LastWrite(WriteSeq::new(4))),
         (RowKey::RaftLog { region: R1, first }, Content::RaftLog(run)),
         (RowKey::RaftState { region: R1 }, Content::RaftState(raft)),
         (RowKey::ApplyState { region: R1 }, Content::ApplyState(apply)),
@@ -222,23 +222,23 @@ fn newer_format_is_not_reported_as_corrupt() {
 }
 
 #[test]
-fn last_cycle_is_zero_only_for_empty_disk() {
-    assert_eq!(last_cycle(&DiskImage::default()), Ok(Cycle::ZERO));
+fn last_write_is_zero_only_for_empty_disk() {
+    assert_eq!(last_write(&DiskImage::default()), Ok(WriteSeq::ZERO));
     let rows = sample_rows().into_iter().map(|(k, c)| encode(k, &c)).collect();
-    assert_eq!(last_cycle(&DiskImage { rows }), Ok(Cycle::new(4)));
+    assert_eq!(last_write(&DiskImage { rows }), Ok(WriteSeq::new(4)));
     let (key, content) = sample_rows().swap_remove(0);
     let rows = vec![encode(key, &content)];
-    assert!(last_cycle(&DiskImage { rows }).is_err());
+    assert!(last_write(&DiskImage { rows }).is_err());
 }
 
 #[test]
 fn corrupt_row_error_names_the_row() {
-    let mut row = encode(RowKey::LastCycle, &Content::LastCycle(Cycle::new(4)));
+    let mut row = encode(RowKey::LastWrite, &Content::LastWrite(WriteSeq::new(4)));
     row.value.crc ^= 1;
     let Err(Stop::CorruptRow { reason, .. }) = decode(&row) else {
         panic!("row should be corrupt");
     };
-    assert!(reason.starts_with("last cycle: checksum"), "{reason}");
+    assert!(reason.starts_with("last write: checksum"), "{reason}");
 }
 
 #[test]

@@ -63,7 +63,7 @@ fn push_hex(out: &mut String, bytes: &[u8]) {
 pub(crate) fn format_key(key: &RowKey) -> String {
     match key {
         RowKey::StoreIdent => "store ident".to_owned(),
-        RowKey::LastCycle => "last cycle".to_owned(),
+        RowKey::LastWrite => "last write".to_owned(),
         RowKey::RaftLog { region, first } => format!("{region} log from {first}"),
         RowKey::RaftState { region } => format!("{region} raft state"),
         RowKey::ApplyState { region } => format!("{region} apply state"),
@@ -83,7 +83,7 @@ pub(super) fn fields(key: &RowKey, content: &Content) -> Vec<Field> {
             number_field("version", u64::from(ident.version)),
             number_field("store_id", ident.store.get()),
         ],
-        Content::LastCycle(cycle) => vec![number_field("cycle", cycle.get())],
+        Content::LastWrite(seq) => vec![number_field("seq", seq.get())],
         Content::RaftLog(run) => log_fields(run),
         Content::RaftState(state) => {
             let vote = state.hard_state.vote;

@@ -4,7 +4,7 @@ use bytes::Bytes;
 use proptest::prelude::*;
 use types::{
     disk::DiskWrite,
-    id::{Cycle, PeerId, StoreId},
+    id::{PeerId, StoreId, WriteSeq},
     raft::{ConfState, EntryKind, Preset},
     store::{PeerMeta, RegionEpoch},
 };
@@ -65,9 +65,9 @@ impl Fixture {
     }
 
     fn write_to_disk(&mut self, mut ops: Vec<RowOp>) {
-        let cycle: Cycle = self.disk.cycle().next();
-        ops.push(put_row_op(RowKey::LastCycle, &Content::LastCycle(cycle)));
-        self.disk.apply(&DiskWrite { cycle, ops });
+        let seq: WriteSeq = self.disk.last_write().next();
+        ops.push(put_row_op(RowKey::LastWrite, &Content::LastWrite(seq)));
+        self.disk.apply(&DiskWrite { seq, ops });
     }
 
     /// Overwrites the log starting at `first` with `count` entries of `term`.

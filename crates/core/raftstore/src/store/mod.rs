@@ -24,7 +24,7 @@ use types::{
     codec,
     disk::RowOp,
     event::EventId,
-    id::{Cycle, Incarnation, RegionId, StoreId},
+    id::{Incarnation, RegionId, StoreId, WriteSeq},
     io::{Envelope, Input, Output, Stop, StoreOptions},
     raft::{LogPosition, Role},
     scheduler::{StoreHeartbeat, ToScheduler},
@@ -90,10 +90,10 @@ pub struct Store {
     /// The tick of the next heartbeat to the scheduler.
     heartbeat_at: u64,
     /// The sequence number of the last disk write that was issued.
-    pub(crate) written: Cycle,
+    pub(crate) written: WriteSeq,
     /// The sequence number of the last durable write. Only one write is in flight at a time, so
     /// this is `written` or the one before it.
-    pub(crate) durable: Cycle,
+    pub(crate) durable: WriteSeq,
     pub(crate) last_event: EventId,
     pub(crate) refused: SortedMap<Refused, u64>,
     pub(crate) stopped: bool,
@@ -138,7 +138,7 @@ impl Store {
                     RequestKind::LeaderLookup => self.respond_to_leader_lookup(request, output),
                 },
                 Input::Message(message) => self.handle_message(message, output)?,
-                Input::Durable(cycle) => self.on_durable(*cycle, output)?,
+                Input::Durable(seq) => self.on_durable(*seq, output)?,
                 // The timers have already fired, in `advance_clock`.
                 Input::Wake => {}
                 Input::Admin(request) => self.handle_admin_request(request, output)?,
@@ -205,8 +205,8 @@ impl Store {
             flush_at: None,
             hibernating: HibernatingRegions::default(),
             heartbeat_at: 0,
-            written: Cycle::ZERO,
-            durable: Cycle::ZERO,
+            written: WriteSeq::ZERO,
+            durable: WriteSeq::ZERO,
             last_event: event,
             refused: SortedMap::new(),
             stopped: false,

@@ -3,7 +3,7 @@
 
 use types::{
     disk::{DiskWrite, RowKey},
-    id::{Cycle, RegionId},
+    id::{RegionId, WriteSeq},
     io::{Output, Stop},
     time::StoreTime,
 };
@@ -46,13 +46,13 @@ impl Store {
         total
     }
 
-    pub(super) fn on_durable(&mut self, cycle: Cycle, output: &mut Output) -> Result<(), Stop> {
-        if cycle != self.written || self.written == self.durable {
-            self.count_rejected_input(Refused::UnknownCycle);
+    pub(super) fn on_durable(&mut self, seq: WriteSeq, output: &mut Output) -> Result<(), Stop> {
+        if seq != self.written || self.written == self.durable {
+            self.count_rejected_input(Refused::UnknownWrite);
             return Ok(());
         }
-        assert_eq!(cycle, self.durable.next(), "{}: several writes were in flight", self.id);
-        self.durable = cycle;
+        assert_eq!(seq, self.durable.next(), "{}: several writes were in flight", self.id);
+        self.durable = seq;
         let event = self.last_event;
         for region in std::mem::take(&mut self.writing) {
             self.with_peer(region, output, |peer, ctx| {
@@ -141,16 +141,16 @@ impl Store {
             return None;
         }
         self.written = self.written.next();
-        let cycle = self.written;
-        ops.push(storage::put_row_op(RowKey::LastCycle, &Content::LastCycle(cycle)));
-        Some(DiskWrite { cycle, ops })
+        let seq = self.written;
+        ops.push(storage::put_row_op(RowKey::LastWrite, &Content::LastWrite(seq)));
+        Some(DiskWrite { seq, ops })
     }
 
-    /// Marks the bootstrap write `cycle` of an empty disk as in flight, so that all peers wait for
+    /// Marks the bootstrap write `seq` of an empty disk as in flight, so that all peers wait for
     /// it to become durable.
-    pub(crate) fn begin_bootstrap_write(&mut self, cycle: Cycle) {
-        assert_eq!(self.written, Cycle::ZERO, "{}: only an empty disk is bootstrapped", self.id);
-        self.written = cycle;
+    pub(crate) fn begin_bootstrap_write(&mut self, seq: WriteSeq) {
+        assert_eq!(self.written, WriteSeq::ZERO, "{}: only an empty disk is bootstrapped", self.id);
+        self.written = seq;
         self.writing = self.peers.keys().copied().collect();
         let event = self.last_event;
         for peer in self.peers.values_mut() {

@@ -67,7 +67,7 @@ fn detects_corrupt_row_in_each_table() {
 #[test]
 fn detects_missing_rows() {
     let is_missing = |finding: &Finding| matches!(finding, Finding::Missing { .. });
-    assert_detects(|disks| remove_row(&mut disks[1].1, &RowKey::LastCycle), is_missing);
+    assert_detects(|disks| remove_row(&mut disks[1].1, &RowKey::LastWrite), is_missing);
     assert_detects(|disks| remove_row(&mut disks[1].1, &RowKey::StoreIdent), is_missing);
     for key in [
         RowKey::RaftState { region: R1 },
@@ -304,7 +304,7 @@ fn summary_counts_rows_and_entries() {
     let summary = &report.stores[1];
     assert_eq!(summary.store, StoreId::new(2));
     assert_eq!(summary.rows, disks[1].1.rows.len() as u64);
-    assert_eq!(rows::last_cycle(&disks[1].1), Ok(summary.cycle));
+    assert_eq!(rows::last_write(&disks[1].1), Ok(summary.last_write));
     assert_eq!(summary.pairs, 6);
     let region = &summary.regions[0];
     assert_eq!((region.region, region.entries), (R1, 7));

@@ -2,7 +2,7 @@
 
 use raftstore::{FORCED_FLUSH_BYTES, FORCED_FLUSH_KEYS, Refused, Store};
 use types::{
-    id::{Cycle, RegionId, StoreId},
+    id::{RegionId, StoreId, WriteSeq},
     io::{Delivered, Envelope, Input, Output, Stop},
     raft::{Entry, EntryKind, LogIndex, LogPosition, MessageBody, Term},
     store::{
@@ -243,7 +243,7 @@ fn rejected_inputs_are_counted_and_ignored() {
         (with(entry(6, 6, EntryKind::NoOp, b"x")), Refused::MalformedEntry),
         (with(entry(6, 6, EntryKind::ConfChange, b"")), Refused::MalformedEntry),
         (with(entry(7, 6, EntryKind::NoOp, b"")), Refused::ImpossibleMessage),
-        (Input::Durable(Cycle::new(2)), Refused::UnknownCycle),
+        (Input::Durable(WriteSeq::new(2)), Refused::UnknownWrite),
         (Input::Admin(campaign), Refused::AdminCommand),
     ];
     for (input, refused) in cases {

@@ -102,10 +102,10 @@ fn first_write_of_new_store_has_identity_and_first_region() {
             RowKey::RaftState { region: R1 },
             RowKey::ApplyState { region: R1 },
             RowKey::RegionState { region: R1 },
-            RowKey::LastCycle,
+            RowKey::LastWrite,
         ]
     );
-    assert_eq!(write.cycle.get(), 1);
+    assert_eq!(write.seq.get(), 1);
 }
 
 #[test]
@@ -170,7 +170,7 @@ fn entries_are_batched_behind_in_flight_write() {
     let first = output.write.clone().expect("expected a write");
     assert_eq!(
         written_keys(&first),
-        [log_row_key(6), RowKey::RaftState { region: R1 }, RowKey::LastCycle]
+        [log_row_key(6), RowKey::RaftState { region: R1 }, RowKey::LastWrite]
     );
     for index in 7..10 {
         let body = append((index - 1, 6), &[(index, 6)], 5);
@@ -180,10 +180,10 @@ fn entries_are_batched_behind_in_flight_write() {
     let output = single.complete_write();
     assert_eq!(matched_indexes(output), [6]);
     let second = output.write.clone().expect("expected a second write");
-    assert_eq!(second.cycle, first.cycle.next());
+    assert_eq!(second.seq, first.seq.next());
     assert_eq!(
         written_keys(&second),
-        [log_row_key(7), RowKey::RaftState { region: R1 }, RowKey::LastCycle]
+        [log_row_key(7), RowKey::RaftState { region: R1 }, RowKey::LastWrite]
     );
     assert_eq!(matched_indexes(single.complete_write()), [7, 8, 9]);
 }
@@ -298,9 +298,9 @@ fn idle_cluster_writes_nothing() {
     let leader = env.wait_for_leader();
     env.call(leader, put("a", "1"));
     env.run_ms(2_000);
-    let cycles = [1, 2, 3].map(|n| env.node(n).disk.cycle());
+    let last_writes = [1, 2, 3].map(|n| env.node(n).disk.last_write());
     env.run_ms(10_000);
-    assert_eq!([1, 2, 3].map(|n| env.node(n).disk.cycle()), cycles);
+    assert_eq!([1, 2, 3].map(|n| env.node(n).disk.last_write()), last_writes);
 }
 
 #[test]

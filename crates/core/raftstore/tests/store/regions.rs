@@ -86,7 +86,7 @@ fn removed_peer_leaves_only_tombstone() {
     assert!(matches!(row.state, PeerState::Tombstone { .. }));
     assert_eq!(env.node(target).raft_state(), None);
     let rows = env.node(target).disk.rows().size();
-    assert_eq!(rows, 3, "only the ident, cycle and tombstone rows should remain");
+    assert_eq!(rows, 3, "only the ident, last-write and tombstone rows should remain");
     env.restart(target);
     env.run_ms(2_000);
     assert!(env.node(target).peer(R1).is_none());

@@ -70,7 +70,7 @@ impl TestEnv {
         assert!(matches!(row.state, PeerState::Tombstone { .. }));
         assert_eq!(self.node(n).raft_state(), None);
         let rows = self.node(n).disk.rows().size();
-        assert_eq!(rows, 3, "only the ident, cycle and tombstone rows should remain");
+        assert_eq!(rows, 3, "only the ident, last-write and tombstone rows should remain");
         self.assert_consistent();
     }
 }

@@ -170,7 +170,7 @@ impl Conductor {
             crashes_at: slot.planned_crash.map(|planned| planned.moment),
             rules: slot.rules.clone(),
             writing: if slot.is_alive() {
-                slot.write.map(|write| write.cycle)
+                slot.write.map(|write| write.seq)
             } else {
                 projected.writing
             },

@@ -4,7 +4,7 @@
 use invariants::Moment;
 use types::{
     disk::DiskImage,
-    id::{Cycle, StoreId},
+    id::{StoreId, WriteSeq},
     io::{Output, Stop},
 };
 
@@ -46,45 +46,50 @@ impl Conductor {
 
     /// Reports that the host has completed a write. The store is notified at the simulated
     /// completion time, or at the next whole millisecond if that time has passed.
-    pub fn on_write_done(&mut self, store: StoreId, cycle: Cycle) {
+    pub fn on_write_done(&mut self, store: StoreId, seq: WriteSeq) {
         let Some(slot) = self.slots.get(&store).filter(|slot| slot.is_alive()) else {
             return;
         };
-        let open = slot.write.filter(|write| write.cycle == cycle);
+        let open = slot.write.filter(|write| write.seq == seq);
         if open.is_some_and(|write| write.due.is_none() && !write.fails) {
-            self.record_input(ExternalInput::DiskDone(store, cycle));
+            self.record_input(ExternalInput::DiskDone(store, seq));
             let due = ceil_ms(self.now);
-            let key = self.queue.push(due, Event::Durable { store, cycle });
+            let key = self.queue.push(due, Event::Durable { store, seq });
             if let Some(write) = &mut self.slot_mut(store).write {
                 write.due = Some(key);
             }
         }
-        self.completed_writes.insert((store, cycle));
+        self.completed_writes.insert((store, seq));
     }
 
     /// Lets the clock advance past a pending write. Call this after waiting 100 ms of real time.
-    pub fn on_write_late(&mut self, store: StoreId, cycle: Cycle) {
+    pub fn on_write_late(&mut self, store: StoreId, seq: WriteSeq) {
         let open =
-            self.slots.get(&store).and_then(|slot| slot.write).filter(|write| write.cycle == cycle);
+            self.slots.get(&store).and_then(|slot| slot.write).filter(|write| write.seq == seq);
         let Some(due) = open.and_then(|write| write.due) else {
             return;
         };
-        if self.completed_writes.contains(&(store, cycle)) {
+        if self.completed_writes.contains(&(store, seq)) {
             return;
         }
-        self.record_input(ExternalInput::DiskLate(store, cycle));
+        self.record_input(ExternalInput::DiskLate(store, seq));
         self.queue.remove(due);
         if let Some(write) = &mut self.slot_mut(store).write {
             write.due = None;
         }
     }
 
-    /// Reports that a starting store has loaded its disk. `last_cycle` is the last durable write.
+    /// Reports that a starting store has loaded its disk. `last_write` is the last durable write.
     ///
     /// # Panics
     ///
     /// Panics if the load effect requested an image and `image` is `None`. The recording needs it.
-    pub fn on_disk_loaded(&mut self, store: StoreId, last_cycle: Cycle, image: Option<DiskImage>) {
+    pub fn on_disk_loaded(
+        &mut self,
+        store: StoreId,
+        last_write: WriteSeq,
+        image: Option<DiskImage>,
+    ) {
         let Some(slot) = self.slots.get(&store) else {
             return;
         };
@@ -101,9 +106,9 @@ impl Conductor {
         for row in image.iter().flat_map(|image| &image.rows) {
             self.projection.on_row(store, row);
         }
-        self.record_input(ExternalInput::Loaded { store, cycle: last_cycle, image });
+        self.record_input(ExternalInput::Loaded { store, last_write, image });
         self.notify_monitor(|invariant_monitor, moment| {
-            invariant_monitor.on_loaded(moment, store, last_cycle);
+            invariant_monitor.on_loaded(moment, store, last_write);
         });
         let boot = match load {
             Load::Due { boot, .. } => boot,
@@ -197,9 +202,9 @@ impl Conductor {
     /// ending the store's process, because a replay completes a write only when it is due.
     pub(super) fn record_completed_write(&mut self, store: StoreId) {
         if let Some(write) = self.slots[&store].write
-            && self.completed_writes.contains(&(store, write.cycle))
+            && self.completed_writes.contains(&(store, write.seq))
         {
-            self.record_input(ExternalInput::DiskDone(store, write.cycle));
+            self.record_input(ExternalInput::DiskDone(store, write.seq));
         }
     }
 

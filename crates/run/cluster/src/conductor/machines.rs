@@ -82,7 +82,7 @@ impl Conductor {
             let due = self.sample_write_completion_time();
             let slot = expect_slot(&mut self.slots, store);
             slot.write = None;
-            slot.start_write(write.cycle, due, &mut self.queue);
+            slot.start_write(write.seq, due, &mut self.queue);
         }
     }
 

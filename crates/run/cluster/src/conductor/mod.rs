@@ -31,7 +31,7 @@ use serde::Serialize;
 use types::{
     codec,
     event::EventId,
-    id::{ClientId, Cycle, Incarnation, PeerId, RegionId, StoreId},
+    id::{ClientId, Incarnation, PeerId, RegionId, StoreId, WriteSeq},
     io::{BootConfig, Output},
     raft::Preset,
     settings::Settings,
@@ -107,7 +107,7 @@ pub struct Conductor {
     /// Writes that the host has completed ahead of their simulated completion time. They are
     /// excluded from the state hash, because the run must not depend on the host's speed.
     #[serde(skip)]
-    completed_writes: SortedSet<(StoreId, Cycle)>,
+    completed_writes: SortedSet<(StoreId, WriteSeq)>,
     #[serde(skip)]
     effects: Vec<HostEffect>,
     #[serde(skip)]

@@ -211,7 +211,7 @@ impl Conductor {
         }
         self.counter.on_write(write, due.since(self.now));
         self.meter.sample_at(self.now).log_writes += u64::from(writes_entries(write));
-        expect_slot(&mut self.slots, store).start_write(write.cycle, due, &mut self.queue);
+        expect_slot(&mut self.slots, store).start_write(write.seq, due, &mut self.queue);
     }
 
     pub(super) fn set_timer(&mut self, store: StoreId, wake_at: Option<StoreTime>, event: EventId) {
@@ -241,10 +241,10 @@ impl Conductor {
     /// Ends the process of a store. Messages that it has already sent still arrive.
     pub(super) fn end_process(&mut self, store: StoreId, state: ProcessState) {
         let slot = expect_slot(&mut self.slots, store);
-        let pending_write = slot.write.map(|write| write.cycle);
+        let pending_write = slot.write.map(|write| write.seq);
         slot.end_process(state, &mut self.queue);
         let is_on_disk =
-            pending_write.is_none_or(|cycle| self.completed_writes.contains(&(store, cycle)));
+            pending_write.is_none_or(|seq| self.completed_writes.contains(&(store, seq)));
         self.completed_writes.retain(|(other, _)| *other != store);
         if is_on_disk {
             self.projection.on_writes_survived(store, pending_write);

@@ -5,7 +5,7 @@ use frames::{LossReason, PendingIo};
 use types::{
     admin::AdminId,
     event::EventId,
-    id::{Cycle, StoreId},
+    id::{StoreId, WriteSeq},
     io::{Delivered, Envelope, Input, Output},
     scheduler::{OperatorRequest, ToScheduler},
     sorted::SortedMap,
@@ -136,9 +136,9 @@ impl Conductor {
                 }
                 _ => None,
             },
-            Event::Durable { store, cycle } => {
-                let missing = !self.completed_writes.contains(&(store, cycle));
-                missing.then_some(PendingIo::Disk { store, cycle })
+            Event::Durable { store, seq } => {
+                let missing = !self.completed_writes.contains(&(store, seq));
+                missing.then_some(PendingIo::Disk { store, seq })
             }
             _ => None,
         }
@@ -153,7 +153,7 @@ impl Conductor {
                 self.deliver_input(store, Input::Wake, pending_requests);
             }
             Event::Message(flight) => self.deliver_message(*flight, pending_requests),
-            Event::Durable { store, cycle } => self.finish_write(store, cycle, pending_requests),
+            Event::Durable { store, seq } => self.finish_write(store, seq, pending_requests),
             Event::LateOutput { store, output } => {
                 self.merge_late_output(store, output, pending_requests);
             }
@@ -238,21 +238,21 @@ impl Conductor {
     fn finish_write(
         &mut self,
         store: StoreId,
-        cycle: Cycle,
+        seq: WriteSeq,
         pending_requests: &mut PendingRequests,
     ) {
-        self.completed_writes.remove(&(store, cycle));
+        self.completed_writes.remove(&(store, seq));
         self.notify_monitor(|invariant_monitor, moment| {
-            invariant_monitor.on_durable(moment, store, cycle);
+            invariant_monitor.on_durable(moment, store, seq);
         });
         self.slot_mut(store).write = None;
-        self.projection.on_durable(store, cycle, self.now);
+        self.projection.on_durable(store, seq, self.now);
         self.review_write(store);
         if self.is_crash_due_after_write(store) {
             pending_requests.remove(&store);
             self.crash_as_planned(store);
         } else {
-            self.deliver_input(store, Input::Durable(cycle), pending_requests);
+            self.deliver_input(store, Input::Durable(seq), pending_requests);
         }
     }
 

@@ -22,7 +22,7 @@ use frames::{
 };
 use types::{
     event::EventId,
-    id::{Cycle, PeerId, RegionId, StoreId},
+    id::{PeerId, RegionId, StoreId, WriteSeq},
     joint::JointVoters,
     raft::{
         ConfState, EntryBrief, LogIndex, LogPosition, MessageKind, RaftFact, Role, Term,
@@ -451,8 +451,8 @@ impl Projection {
     }
 
     /// Records that a write on `store` became durable.
-    pub(crate) fn on_durable(&mut self, store: StoreId, cycle: Cycle, at: VirtualTime) {
-        self.data.on_durable(store, cycle);
+    pub(crate) fn on_durable(&mut self, store: StoreId, seq: WriteSeq, at: VirtualTime) {
+        self.data.on_durable(store, seq);
         let instants = self.durable_at.entry(store).or_default();
         instants.push_back(at);
         drop_times_older_than_one_second(instants, at);
@@ -575,7 +575,7 @@ impl Projection {
 
     /// Clears the volatile state of a store whose process exited. `open_write` is the write that
     /// was in flight, which may or may not have reached the disk.
-    pub(crate) fn on_process_end(&mut self, store: StoreId, open_write: Option<Cycle>) {
+    pub(crate) fn on_process_end(&mut self, store: StoreId, open_write: Option<WriteSeq>) {
         if store == StoreId::SCHEDULER {
             self.on_scheduler_end();
         }

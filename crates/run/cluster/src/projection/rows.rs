@@ -6,7 +6,7 @@ use raftstore::rows::{ApplyState, PeerState, RaftState, RegionState};
 use types::{
     codec,
     disk::{Row, RowKey},
-    id::{Cycle, RegionId, StoreId},
+    id::{RegionId, StoreId, WriteSeq},
     raft::{LogIndex, LogPosition},
     store::Region,
 };
@@ -61,9 +61,9 @@ impl Projection {
 
     /// Records that all writes of a store that is about to exit are on its disk, including
     /// `open_write`. The store will not report the last of them anymore.
-    pub(crate) fn on_writes_survived(&mut self, store: StoreId, open_write: Option<Cycle>) {
-        if let Some(cycle) = open_write {
-            self.data.on_durable(store, cycle);
+    pub(crate) fn on_writes_survived(&mut self, store: StoreId, open_write: Option<WriteSeq>) {
+        if let Some(seq) = open_write {
+            self.data.on_durable(store, seq);
         }
         for peer in self.regions.values_mut().filter_map(|view| view.peers.get_mut(&store)) {
             let frame = &mut peer.frame;

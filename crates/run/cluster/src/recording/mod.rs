@@ -16,7 +16,7 @@ use types::{
     ENGINE_VERSION, codec,
     disk::DiskImage,
     event::EventId,
-    id::{Cycle, StoreId},
+    id::{StoreId, WriteSeq},
     io::Stop,
     time::VirtualTime,
 };
@@ -35,7 +35,7 @@ pub const MAX_CHUNK_BYTES: usize = 256 << 20;
 /// The latest time that a recording may contain: about 35 years.
 pub const MAX_INSTANT: VirtualTime = VirtualTime::new(1 << 50);
 /// The highest disk write sequence number that a recording may contain.
-pub const MAX_CYCLE: Cycle = Cycle::new(1 << 40);
+pub const MAX_WRITE_SEQ: WriteSeq = WriteSeq::new(1 << 40);
 
 const MAGIC: [u8; 4] = *b"RPrc";
 const HEADER_BYTES: usize = 4 + 2 + 4 + 4 + 4 + 8;
@@ -55,14 +55,14 @@ pub enum ExternalInput {
     /// The output of a store that had not responded in time arrived.
     LateOutput(StoreId),
     /// A disk write did not complete in time, so the virtual clock advanced without it.
-    DiskLate(StoreId, Cycle),
+    DiskLate(StoreId, WriteSeq),
     /// A late write became durable, or one whose store crashed before it was due.
-    DiskDone(StoreId, Cycle),
+    DiskDone(StoreId, WriteSeq),
     /// A store's disk was loaded.
     Loaded {
         store: StoreId,
         /// The sequence number of the last durable write.
-        cycle: Cycle,
+        last_write: WriteSeq,
         /// The disk contents, present for the store's first load in the segment.
         image: Option<DiskImage>,
     },
@@ -363,14 +363,14 @@ impl Builder {
                 if before.is_some_and(|before| !before.precedes(&recorded.at)) {
                     return inconsistent("the external inputs are out of order");
                 }
-                let cycle = match recorded.input {
-                    ExternalInput::Loaded { cycle, .. } => cycle,
-                    _ => Cycle::ZERO,
+                let last_write = match recorded.input {
+                    ExternalInput::Loaded { last_write, .. } => last_write,
+                    _ => WriteSeq::ZERO,
                 };
                 if recorded.at.now > MAX_INSTANT {
                     return inconsistent("the time of an external input is too large");
                 }
-                if cycle > MAX_CYCLE {
+                if last_write > MAX_WRITE_SEQ {
                     return inconsistent("the write count of a loaded disk is too large");
                 }
                 self.inputs.push(recorded);

@@ -17,7 +17,7 @@ use types::{
     ENGINE_VERSION,
     disk::DiskImage,
     event::EventId,
-    id::{Cycle, Incarnation, StoreId},
+    id::{Incarnation, StoreId, WriteSeq},
     io::{Output, Stop},
     sorted::SortedMap,
     time::VirtualTime,
@@ -327,7 +327,7 @@ impl<'a> Replayer<'a> {
         let event = self.event();
         for &pending in pending {
             match pending {
-                PendingIo::Disk { store, cycle } => self.complete_write(store, cycle)?,
+                PendingIo::Disk { store, seq } => self.complete_write(store, seq)?,
                 PendingIo::Load { .. } | PendingIo::Output { .. } => {
                     return Err(Divergence::Held { event, pending });
                 }
@@ -336,13 +336,13 @@ impl<'a> Replayer<'a> {
         Ok(())
     }
 
-    fn complete_write(&mut self, store: StoreId, cycle: Cycle) -> Result<(), Divergence> {
-        if self.machine_mut(store).flush(cycle, |_| {}).is_err() {
+    fn complete_write(&mut self, store: StoreId, seq: WriteSeq) -> Result<(), Divergence> {
+        if self.machine_mut(store).flush(seq, |_| {}).is_err() {
             return Err(self.invalid_input_error(format!(
-                "write {cycle} of {store} completed but was never issued"
+                "write {seq} of {store} completed but was never issued"
             )));
         }
-        self.conductor.on_write_done(store, cycle);
+        self.conductor.on_write_done(store, seq);
         Ok(())
     }
 
@@ -376,10 +376,10 @@ impl<'a> Replayer<'a> {
                 })?;
                 self.conductor.submit_late_output(*store, output);
             }
-            ExternalInput::DiskLate(store, cycle) => self.conductor.on_write_late(*store, *cycle),
-            ExternalInput::DiskDone(store, cycle) => self.complete_write(*store, *cycle)?,
-            ExternalInput::Loaded { store, cycle, image } => {
-                self.load_disk(*store, *cycle, image.as_ref())?;
+            ExternalInput::DiskLate(store, seq) => self.conductor.on_write_late(*store, *seq),
+            ExternalInput::DiskDone(store, seq) => self.complete_write(*store, *seq)?,
+            ExternalInput::Loaded { store, last_write, image } => {
+                self.load_disk(*store, *last_write, image.as_ref())?;
             }
             ExternalInput::DiskRead { store, image } => {
                 self.conductor.on_disk_read(*store, image.clone());
@@ -415,14 +415,14 @@ impl<'a> Replayer<'a> {
     fn load_disk(
         &mut self,
         store: StoreId,
-        cycle: Cycle,
+        seq: WriteSeq,
         image: Option<&DiskImage>,
     ) -> Result<(), Divergence> {
         let event = self.event();
         if let Some(image) = image {
             let unusable = |stop| Divergence::Disk { event, store, stop };
             let disk = MemoryDisk::from_image(image).map_err(unusable)?;
-            if rows::last_cycle(image).map_err(unusable)? != cycle {
+            if rows::last_write(image).map_err(unusable)? != seq {
                 return Err(self.invalid_input_error(format!(
                     "the last write on the disk of {store} differs from the recording"
                 )));
@@ -430,7 +430,7 @@ impl<'a> Replayer<'a> {
             self.machines.insert(store, Machine::with_disk(disk));
         } else {
             let flushed = self.machines.get_mut(&store).map(|machine| {
-                let flushed = machine.flush(cycle, |_| {});
+                let flushed = machine.flush(seq, |_| {});
                 machine.crash(0, |_| {});
                 flushed
             });
@@ -444,7 +444,7 @@ impl<'a> Replayer<'a> {
             return Err(self
                 .invalid_input_error(format!("the disk of {store} was loaded without a request")));
         }
-        self.conductor.on_disk_loaded(store, cycle, image.cloned());
+        self.conductor.on_disk_loaded(store, seq, image.cloned());
         Ok(())
     }
 

@@ -7,7 +7,7 @@ use frames::{PendingIo, action::Action};
 use raftstore::{image::MemoryDisk, rows};
 use serde::Serialize;
 use types::{
-    id::{Cycle, StoreId},
+    id::{StoreId, WriteSeq},
     io::{Input, Output},
     raft::{RaftFact, Role},
     sorted::{SortedMap, SortedSet},
@@ -121,7 +121,7 @@ struct LateEvent {
 #[derive(Debug, Clone, Serialize)]
 enum LateKind {
     Output(Box<Output>),
-    Disk(Cycle),
+    Disk(WriteSeq),
     Load,
     /// The restart of a store that crashed at random or at a [`CrashPoint`].
     Start,
@@ -566,14 +566,14 @@ impl SimulatedHost {
     fn resolve_pending_io(&mut self, conductor: &mut Conductor, pending: &[PendingIo]) {
         for pending in pending {
             match *pending {
-                PendingIo::Disk { store, cycle } => {
+                PendingIo::Disk { store, seq } => {
                     if self.rng.chance(self.config.late_disks_permille) {
-                        conductor.on_write_late(store, cycle);
+                        conductor.on_write_late(store, seq);
                         let open = self.machines.get(&store).and_then(Machine::next_write);
                         self.counts.late_disks += u64::from(open.is_some_and(has_raft_state));
-                        self.delay_event(store, LateKind::Disk(cycle));
+                        self.delay_event(store, LateKind::Disk(seq));
                     } else {
-                        self.complete_write(conductor, store, cycle);
+                        self.complete_write(conductor, store, seq);
                     }
                 }
                 PendingIo::Load { store } => {
@@ -593,7 +593,7 @@ impl SimulatedHost {
         }
     }
 
-    fn complete_write(&mut self, conductor: &mut Conductor, store: StoreId, cycle: Cycle) {
+    fn complete_write(&mut self, conductor: &mut Conductor, store: StoreId, seq: WriteSeq) {
         let crashes = self.trigger_crash_point_on_write(store);
         let moment = conductor.moment();
         let machine = self.machines.get_mut(&store).expect("a store is loaded before it writes");
@@ -603,22 +603,22 @@ impl SimulatedHost {
             self.wrote_raft_state.remove(&store);
         }
         if let Err(missing) =
-            machine.flush(cycle, |write| self.event_log.on_write(moment, store, write))
+            machine.flush(seq, |write| self.event_log.on_write(moment, store, write))
         {
-            panic!("{store} never wrote cycle {cycle}: {missing:?}");
+            panic!("{store} never issued write {seq}: {missing:?}");
         }
         if crashes {
             self.crash_and_schedule_restart(conductor, store, CrashCause::CrashPoint);
         } else {
-            conductor.on_write_done(store, cycle);
+            conductor.on_write_done(store, seq);
         }
     }
 
     fn load_disk(&mut self, conductor: &mut Conductor, store: StoreId) {
         if let Some(wants_image) = self.loading.remove(&store) {
             let image = self.machines[&store].disk().image();
-            match rows::last_cycle(&image) {
-                Ok(cycle) => conductor.on_disk_loaded(store, cycle, wants_image.then_some(image)),
+            match rows::last_write(&image) {
+                Ok(seq) => conductor.on_disk_loaded(store, seq, wants_image.then_some(image)),
                 Err(stop) => conductor.on_load_failed(store, stop),
             }
         }
@@ -651,7 +651,7 @@ impl SimulatedHost {
                 LateKind::Output(output) => {
                     conductor.submit_late_output(store, output);
                 }
-                LateKind::Disk(cycle) => self.complete_write(conductor, store, cycle),
+                LateKind::Disk(seq) => self.complete_write(conductor, store, seq),
                 LateKind::Load => self.load_disk(conductor, store),
                 // The script may have started the store already.
                 LateKind::Start => drop(conductor.act(Action::Start { store })),

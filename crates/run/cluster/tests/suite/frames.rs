@@ -131,10 +131,10 @@ fn crashed_store_shows_pending_write_until_restart() {
         shown.expect("no store").writing
     };
     assert!(sim.run_until_condition(1_000, |sim| writing(sim).is_some()));
-    let cycle = writing(&mut sim);
+    let seq = writing(&mut sim);
     crate::support::crash(&mut sim, leader);
     sim.run_ms(100);
-    assert_eq!(writing(&mut sim), cycle);
+    assert_eq!(writing(&mut sim), seq);
     crate::support::start_store(&mut sim, leader);
     assert_eq!(writing(&mut sim), None);
 }

@@ -382,14 +382,14 @@ fn entry_persistence_and_ack_depend_on_crash_point() {
             let (mut sim, _) = cluster_with_leader(seed);
             sim.run_ms(500);
             let id = any_follower(&sim);
-            let before = sim.disk(id).expect("no disk").cycle();
+            let before = sim.disk(id).expect("no disk").last_write();
             let last = peer(&sim, id).last.index;
             change_setting(&mut sim, "disk_ms_max", 200);
             sim.crash_at(id, point);
             let put = submit(&mut sim, put("key", "value"), None);
             step_until_down(&mut sim, id);
             assert_eq!(has_ack_in_flight(&mut sim, id, last), is_acked, "seed {seed}");
-            let after = sim.disk(id).expect("no disk").cycle();
+            let after = sim.disk(id).expect("no disk").last_write();
             assert_eq!(after > before, is_written, "seed {seed}: {before} {after}");
             wait_for_result(&mut sim, put);
             converge(&mut sim);

@@ -100,7 +100,7 @@ impl Cluster {
         for store in (1..).map(StoreId::new) {
             let Some(disk) = self.sim.disk(store) else { break };
             let image = disk.image();
-            let listed = image.rows.into_iter().filter(|row| row.key != RowKey::LastCycle);
+            let listed = image.rows.into_iter().filter(|row| row.key != RowKey::LastWrite);
             rows.extend(listed.map(|row| ((store, row.key), row.value)));
         }
         rows

@@ -201,16 +201,20 @@ fn invalid_external_input_diverges_without_panic() {
         ExternalInput::OutputReceived(unknown),
         ExternalInput::StoreLate(unknown),
         ExternalInput::LateOutput(StoreId::new(1)),
-        ExternalInput::DiskDone(unknown, types::id::Cycle::new(5)),
+        ExternalInput::DiskDone(unknown, types::id::WriteSeq::new(5)),
         ExternalInput::Client(ClientInput::Drive {
             client: ClientId::new(7),
             command: Command::get(""),
             via: Some(unknown),
         }),
-        ExternalInput::Loaded { store: unknown, cycle: types::id::Cycle::new(5), image: None },
+        ExternalInput::Loaded {
+            store: unknown,
+            last_write: types::id::WriteSeq::new(5),
+            image: None,
+        },
         ExternalInput::Loaded {
             store: StoreId::new(1),
-            cycle: types::id::Cycle::ZERO,
+            last_write: types::id::WriteSeq::ZERO,
             image: Some(types::disk::DiskImage::default()),
         },
     ];

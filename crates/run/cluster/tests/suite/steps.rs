@@ -3,7 +3,7 @@ use std::sync::Arc;
 use cluster::{ClusterConfig, Conductor, HostEffect, Next, StoreRequest, simulator::HostConfig};
 use frames::PendingIo;
 use types::{
-    id::{Cycle, StoreId},
+    id::{StoreId, WriteSeq},
     io::Output,
     settings::Settings,
     time::{StoreTime, VirtualTime},
@@ -29,7 +29,7 @@ fn step_delivers_at_most_one_input() {
     let mut conductor = new_conductor();
     conductor.take_effects();
     for id in 1..=3 {
-        conductor.on_disk_loaded(StoreId::new(id), Cycle::ZERO, Some(<_>::default()));
+        conductor.on_disk_loaded(StoreId::new(id), WriteSeq::ZERO, Some(<_>::default()));
     }
     for _ in 0..3 {
         let before = conductor.event();
@@ -73,7 +73,7 @@ fn stores_boot_in_one_round_after_disks_load() {
     let pending = |id| PendingIo::Load { store: StoreId::new(id) };
     assert_eq!(conductor.next(seconds(9)), Next::Held(vec![pending(1), pending(2), pending(3)]));
     for id in [3, 1] {
-        conductor.on_disk_loaded(StoreId::new(id), Cycle::ZERO, Some(<_>::default()));
+        conductor.on_disk_loaded(StoreId::new(id), WriteSeq::ZERO, Some(<_>::default()));
     }
     assert_eq!(conductor.next(seconds(9)), Next::Held(vec![pending(2)]));
     assert_eq!(conductor.now(), VirtualTime::ZERO);
@@ -109,12 +109,12 @@ fn early_write_completion_does_not_change_state_hash() {
         conductor.submit_output(StoreId::new(id), output_with_write());
     }
     let before = conductor.state_hash();
-    conductor.on_write_done(StoreId::new(2), Cycle::new(1));
+    conductor.on_write_done(StoreId::new(2), WriteSeq::new(1));
     assert_eq!(conductor.state_hash(), before);
     let Next::Held(pending) = conductor.next(seconds(1)) else {
         panic!("expected to wait for two disks");
     };
-    assert!(!pending.contains(&PendingIo::Disk { store: StoreId::new(2), cycle: Cycle::new(1) }));
+    assert!(!pending.contains(&PendingIo::Disk { store: StoreId::new(2), seq: WriteSeq::new(1) }));
 }
 
 #[test]
@@ -150,7 +150,7 @@ fn booting_conductor() -> Conductor {
     let mut conductor = new_conductor();
     conductor.take_effects();
     for id in 1..=3 {
-        conductor.on_disk_loaded(StoreId::new(id), Cycle::ZERO, Some(<_>::default()));
+        conductor.on_disk_loaded(StoreId::new(id), WriteSeq::ZERO, Some(<_>::default()));
     }
     assert!(matches!(conductor.next(VirtualTime::ZERO), Next::Round(_)));
     conductor
@@ -164,7 +164,7 @@ fn empty_output() -> Output {
 /// Returns an output with a disk write.
 fn output_with_write() -> Output {
     Output {
-        write: Some(Arc::new(types::disk::DiskWrite { cycle: Cycle::new(1), ops: Vec::new() })),
+        write: Some(Arc::new(types::disk::DiskWrite { seq: WriteSeq::new(1), ops: Vec::new() })),
         ..Output::default()
     }
 }

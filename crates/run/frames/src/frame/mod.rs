@@ -31,7 +31,7 @@ pub use self::{
 };
 use types::{
     event::{EventId, OutputId},
-    id::{Cycle, Incarnation, OperationId, PeerId, RegionId, StoreId},
+    id::{Incarnation, OperationId, PeerId, RegionId, StoreId, WriteSeq},
     io::Stop,
     joint::JointVoters,
     link::LinkOverride,
@@ -166,7 +166,7 @@ pub enum PendingIo {
     /// A store is still processing its inputs and has not returned its output.
     Output { store: StoreId },
     /// A store's disk write has not completed.
-    Disk { store: StoreId, cycle: Cycle },
+    Disk { store: StoreId, seq: WriteSeq },
     /// A store is loading its disk at startup.
     Load { store: StoreId },
 }
@@ -271,7 +271,7 @@ pub struct StoreFrame {
     /// For a leader: when it last received a message of this region from each store.
     pub received_at: Vec<(StoreId, VirtualTime)>,
     /// The sequence number of the disk transaction in progress, if any.
-    pub writing: Option<Cycle>,
+    pub writing: Option<WriteSeq>,
     /// Disk transactions in the last second of virtual time.
     pub writes_per_second: u32,
     /// Whether the disk is full. While it is, the pending write fails and is retried.

@@ -8,7 +8,7 @@ use strum::IntoStaticStr;
 use types::{
     admin::AdminState,
     event::EventId,
-    id::{Cycle, PeerId, RegionId, StoreId},
+    id::{PeerId, RegionId, StoreId, WriteSeq},
     raft::{LogIndex, LogPosition, MessageKind, Term},
     store::{CommandResult, Region, ReplyError},
     time::VirtualTime,
@@ -287,7 +287,7 @@ pub struct SentMessage {
 /// The rows that one transaction changes for the subject.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct WriteBatch {
-    pub cycle: Cycle,
+    pub seq: WriteSeq,
     pub purpose: WritePurpose,
     /// In key order.
     pub rows: Vec<RowChange>,

@@ -8,7 +8,7 @@ use protocol::{ClusterName, DiskKind, Notice, storage};
 use raftstore::image::{MemoryDisk, row_with_flipped_bit};
 use types::{
     disk::{DiskWrite, RowOp},
-    id::{Cycle, Incarnation, StoreId},
+    id::{Incarnation, StoreId, WriteSeq},
     io::Stop,
 };
 use wasm_bindgen_futures::spawn_local;
@@ -158,7 +158,7 @@ async fn apply_fault(
             let Some(row) = row_with_flipped_bit(&disk.load().await?, nth) else {
                 return Ok(());
             };
-            disk.write(&DiskWrite { cycle: Cycle::ZERO, ops: vec![RowOp::Put(row)] }).await
+            disk.write(&DiskWrite { seq: WriteSeq::ZERO, ops: vec![RowOp::Put(row)] }).await
         }
         DiskFault::Wipe => {
             Disk::open_or_create(&name).await?.wipe().await?;

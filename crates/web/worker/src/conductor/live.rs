@@ -318,8 +318,8 @@ impl Live {
     pub(super) fn on_store_message(&mut self, store: StoreId, message: FromStore) {
         match message {
             FromStore::Report(report) => self.deliver_report(store, report),
-            FromStore::Durable(cycle) => {
-                self.conductor.on_write_done(store, cycle);
+            FromStore::Durable(seq) => {
+                self.conductor.on_write_done(store, seq);
                 self.set_storage_full(Some(store), false);
             }
             FromStore::StorageFull => self.set_storage_full(Some(store), true),

@@ -8,7 +8,7 @@ use raftstore::rows::{self, Content};
 use serde::Deserialize;
 use types::{
     disk::{DISK_VERSION, DiskImage, DiskWrite, Row, RowKey, RowOp, Table},
-    id::Cycle,
+    id::WriteSeq,
 };
 use wasm_bindgen::{JsCast, JsValue};
 use wasm_bindgen_futures::JsFuture;
@@ -432,7 +432,7 @@ const TABLES: [&str; Table::ALL.len()] = {
 /// The row that every new disk starts with. It distinguishes a new disk from one that was cleared
 /// externally. A store must not start from a cleared disk, because it could vote twice in a term.
 fn initial_row() -> Row {
-    rows::encode(RowKey::LastCycle, &Content::LastCycle(Cycle::ZERO))
+    rows::encode(RowKey::LastWrite, &Content::LastWrite(WriteSeq::ZERO))
 }
 
 const fn target_table(op: &RowOp) -> Table {

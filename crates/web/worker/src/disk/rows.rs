@@ -16,7 +16,7 @@ use types::{
 use wasm_bindgen::{JsCast, JsValue};
 
 const IDENT_KEY: &str = "ident";
-const LAST_CYCLE_KEY: &str = "last_cycle";
+const LAST_WRITE_KEY: &str = "last_write";
 const BYTES_FIELD: &str = "bytes";
 const CRC_FIELD: &str = "crc";
 
@@ -52,7 +52,7 @@ pub fn key_to_js(key: &RowKey) -> JsValue {
     let region_key = |region: &RegionId| Array::of1(&to_js_number(region.get())).into();
     match key {
         RowKey::StoreIdent => JsValue::from_str(IDENT_KEY),
-        RowKey::LastCycle => JsValue::from_str(LAST_CYCLE_KEY),
+        RowKey::LastWrite => JsValue::from_str(LAST_WRITE_KEY),
         RowKey::RaftLog { region, first } => {
             Array::of2(&to_js_number(region.get()), &to_js_number(first.get())).into()
         }
@@ -86,7 +86,7 @@ fn key_from_js(table: Table, key: &JsValue) -> Option<RowKey> {
     match table {
         Table::Meta => match key.as_string()?.as_str() {
             IDENT_KEY => Some(RowKey::StoreIdent),
-            LAST_CYCLE_KEY => Some(RowKey::LastCycle),
+            LAST_WRITE_KEY => Some(RowKey::LastWrite),
             _ => None,
         },
         Table::RaftLog => parse_pair(key).map(|(region, first)| RowKey::RaftLog { region, first }),

@@ -15,7 +15,7 @@ use frames::SnapshotFrame;
 use types::{
     data::{DataKey, DataReport},
     disk::DiskWrite,
-    id::{Cycle, RegionId, StoreId},
+    id::{RegionId, StoreId, WriteSeq},
     sorted::SortedMap,
     time::VirtualTime,
 };
@@ -138,9 +138,9 @@ impl Projection {
 }
 
 impl ClusterData {
-    pub(super) fn on_durable(&mut self, store: StoreId, cycle: Cycle) {
+    pub(super) fn on_durable(&mut self, store: StoreId, seq: WriteSeq) {
         if let Some(data) = self.stores.get_mut(&store)
-            && let Some(write) = data.open_write.take_if(|write| write.cycle == cycle)
+            && let Some(write) = data.open_write.take_if(|write| write.seq == seq)
         {
             data.disk.apply(&write);
         }

@@ -179,7 +179,7 @@ pub(super) fn describe_write(
 ) -> WriteBatch {
     let mut written = disk.clone();
     written.apply(write);
-    let mut batch = WriteBatch { cycle: write.cycle, purpose, rows: Vec::new(), omitted: 0 };
+    let mut batch = WriteBatch { seq: write.seq, purpose, rows: Vec::new(), omitted: 0 };
     let mut counts: SortedMap<Table, usize> = SortedMap::new();
     for key in &touched_keys(write, disk) {
         let before = disk.rows().get(key);

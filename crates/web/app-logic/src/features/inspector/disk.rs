@@ -297,7 +297,7 @@ mod tests {
     use super::*;
 
     fn disk(crc: u32) -> RowsView {
-        let rows = [RowKey::LastCycle, RowKey::RaftState { region: RegionId::new(1) }].map(|key| {
+        let rows = [RowKey::LastWrite, RowKey::RaftState { region: RegionId::new(1) }].map(|key| {
             let row = Row { key, value: RowValue { bytes: Bytes::new(), crc } };
             RowView { row, key: Bytes::new(), fields: Vec::new() }
         });

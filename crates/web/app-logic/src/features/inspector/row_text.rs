@@ -10,14 +10,14 @@ use crate::text::format::display_key;
 /// Whether the page lists a row. The transaction counter changes with every write, and exists only
 /// so that a recording knows which transactions have survived a crash.
 pub(super) fn is_listed(view: &&RowView) -> bool {
-    view.row.key != RowKey::LastCycle
+    view.row.key != RowKey::LastWrite
 }
 
 /// The meaning of a row, with TinyKV's names.
 pub(super) fn describe_row(row: &Row, fields: &[RowField]) -> String {
     match &row.key {
         RowKey::StoreIdent => "store ident".to_owned(),
-        RowKey::LastCycle => "transaction counter".to_owned(),
+        RowKey::LastWrite => "transaction counter".to_owned(),
         RowKey::RaftLog { region, first } => match last_index(fields) {
             Some(last) if last > first.get() => format!("{region} raft log {first}–{last}"),
             _ => format!("{region} raft log {first}"),

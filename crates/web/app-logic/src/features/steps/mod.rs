@@ -95,7 +95,7 @@ impl Stepper {
         let until_now = open.steps.as_ref()?.steps.get(..=open.position(session)?)?;
         until_now.iter().rfind(|step| match &step.kind {
             StepKind::Write(batch) => {
-                step.store == Some(store.id) && store.writing == Some(batch.cycle)
+                step.store == Some(store.id) && store.writing == Some(batch.seq)
             }
             _ => false,
         })

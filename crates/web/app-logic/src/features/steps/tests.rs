@@ -10,7 +10,7 @@ use frames::{
 use protocol::{FromConductor, Goal, ReplayJob, ReplayResult, ToConductor};
 use types::{
     event::EventId,
-    id::{Cycle, PeerId},
+    id::{PeerId, WriteSeq},
     raft::LogPosition,
     store::{AdminCommand, AdminRequest, Command},
     time::VirtualTime,
@@ -150,8 +150,8 @@ fn only_a_stores_step_can_crash() {
 
 #[test]
 fn write_is_pending_while_its_transaction_is_in_progress() {
-    let cycle = Cycle::new(3);
-    let batch = WriteBatch { cycle, purpose: WritePurpose::Log, rows: Vec::new(), omitted: 0 };
+    let seq = WriteSeq::new(3);
+    let batch = WriteBatch { seq, purpose: WritePurpose::Log, rows: Vec::new(), omitted: 0 };
     let mut steps = put_steps();
     steps.steps[3].kind = StepKind::Write(Box::new(batch));
     let mut page = open_page(frame(1_000));
@@ -160,9 +160,9 @@ fn write_is_pending_while_its_transaction_is_in_progress() {
         let store = StoreFrame { writing, ..crate::fixtures::store(1) };
         page.steps.pending_write(&page.session, &store).is_some()
     };
-    assert!(!is_pending(&page, Some(cycle)));
+    assert!(!is_pending(&page, Some(seq)));
     send(&mut page, PlayerMsg::ShowWaypoint(2));
-    assert!(is_pending(&page, Some(cycle)));
+    assert!(is_pending(&page, Some(seq)));
     assert!(!is_pending(&page, None));
 }
 

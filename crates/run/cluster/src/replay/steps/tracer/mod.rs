@@ -12,7 +12,7 @@ use frames::{
 };
 use raftstore::SnapshotSize;
 use types::{
-    id::{Cycle, RegionId, StoreId},
+    id::{RegionId, StoreId, WriteSeq},
     io::Input,
     raft::{AppendResult, MessageBody, MessageKind},
     scheduler::ToScheduler,
@@ -56,7 +56,7 @@ pub(super) struct Tracer {
     /// The stores whose snapshots belong to the request.
     snapshot_receivers: SortedSet<StoreId>,
     /// The transactions that are steps and have not completed.
-    writes: SortedMap<StoreId, (Cycle, WritePurpose)>,
+    writes: SortedMap<StoreId, (WriteSeq, WritePurpose)>,
     /// The stores whose crash is a step, until they restart.
     crashed: SortedSet<StoreId>,
     steps: Vec<Step>,

@@ -14,11 +14,11 @@ impl Tracer {
     /// Adds a step if one of the request's transactions has completed, and returns whether it has.
     pub(super) fn on_durable(&mut self, context: &Context<'_>) -> bool {
         let store = context.call.store;
-        let Some(&(cycle, purpose)) = self.writes.get(&store) else {
+        let Some(&(seq, purpose)) = self.writes.get(&store) else {
             return false;
         };
         let inputs = &context.call.inputs;
-        let is_durable = inputs.iter().any(|delivered| delivered.input == Input::Durable(cycle));
+        let is_durable = inputs.iter().any(|delivered| delivered.input == Input::Durable(seq));
         if is_durable {
             self.writes.remove(&store);
             self.add(context, StepKind::Durable { purpose });
@@ -39,7 +39,7 @@ impl Tracer {
             })
             .collect();
         if let Some(&Share { purpose, .. }) = shares.first() {
-            self.writes.insert(context.call.store, (write.cycle, purpose));
+            self.writes.insert(context.call.store, (write.seq, purpose));
             let batch = describe_write(write, disk, purpose, &shares);
             self.add(context, StepKind::Write(Box::new(batch)));
         }
