@@ -5,7 +5,7 @@ use std::{sync::Arc, time::Duration};
 use anyhow::{Context, Result, bail};
 use frames::{
     Frame, OperationState, ProcessStatus, StoreFrame,
-    action::{Action, ActionOutcome, Misuse},
+    action::{Action, ActionError, ActionOutcome},
 };
 use protocol::{
     Answer, Hashes, Hook, Query, QueryError, ReplayError, ReplayJob, ReplayResult, Run,
@@ -147,7 +147,7 @@ impl Page {
     ///
     /// Fails if the action is rejected or the page does not respond.
     pub async fn act(&self, action: Action) -> Result<ActionOutcome> {
-        let outcome: Result<ActionOutcome, Misuse> = self.call_hook("act", &action).await?;
+        let outcome: Result<ActionOutcome, ActionError> = self.call_hook("act", &action).await?;
         outcome.with_context(|| format!("action rejected: {action:?}"))
     }
 

@@ -4,7 +4,7 @@ use std::{cell::RefCell, collections::BTreeMap, fmt::Debug, rc::Rc};
 
 use frames::{
     Frame, OperationState, ProcessStatus, StoreFrame,
-    action::{Action, ActionOutcome, Misuse},
+    action::{Action, ActionError, ActionOutcome},
 };
 use port::Client;
 use protocol::{
@@ -45,7 +45,7 @@ pub(crate) enum Opening {
 #[derive(Default)]
 struct Inbox {
     frame: Option<Box<Frame>>,
-    results: BTreeMap<RequestId, Result<ActionOutcome, Misuse>>,
+    results: BTreeMap<RequestId, Result<ActionOutcome, ActionError>>,
     answers: BTreeMap<RequestId, Result<Answer, QueryError>>,
     replay: Option<Result<ReplayResult, ReplayError>>,
     /// Notices and other news about storage and tabs, or `None` if the test expects none.

@@ -5,7 +5,7 @@ use std::{
     sync::Arc,
 };
 
-use frames::action::{Action, Misuse};
+use frames::action::{Action, ActionError};
 use raftstore::{RuleRegistry, Store, image::MemoryDisk};
 use scheduler::{Scheduler, rules::Rules as SchedulerRules};
 use serde::Serialize;
@@ -116,12 +116,12 @@ pub struct RuleRegistries {
 
 impl RuleRegistries {
     /// Rejects an action that names an injected bug that is in neither registry.
-    pub fn check_action(&self, action: &Action) -> Result<(), Misuse> {
+    pub fn check_action(&self, action: &Action) -> Result<(), ActionError> {
         match action {
             Action::Rule { name: Some(name), .. }
                 if !self.stores.contains(name) && !self.scheduler.contains(name) =>
             {
-                Err(Misuse::NoSuchRules { name: name.clone() })
+                Err(ActionError::NoSuchRules { name: name.clone() })
             }
             _ => Ok(()),
         }

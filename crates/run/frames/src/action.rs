@@ -268,7 +268,7 @@ pub enum ActionOutcome {
 
 /// The reason why an action was rejected. A rejected action has no effect.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error, IntoStaticStr)]
-pub enum Misuse {
+pub enum ActionError {
     #[error("there is no {store}")]
     NoSuchStore { store: StoreId },
     #[error("{store} is not running; start it first")]

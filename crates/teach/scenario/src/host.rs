@@ -6,7 +6,7 @@ use cluster::{
 };
 use frames::{
     Frame,
-    action::{Action, Misuse},
+    action::{Action, ActionError},
 };
 use types::{settings::Settings, time::VirtualTime};
 
@@ -63,8 +63,8 @@ impl Host {
     ///
     /// # Errors
     ///
-    /// Returns [`Misuse`] if the cluster rejects it.
-    pub fn act(&mut self, action: Action) -> Result<(), Misuse> {
+    /// Returns [`ActionError`] if the cluster rejects it.
+    pub fn act(&mut self, action: Action) -> Result<(), ActionError> {
         self.rule_registries.check_action(&action)?;
         self.conductor.act(action)?;
         self.stores.settle(&mut self.conductor);

@@ -5,7 +5,7 @@ use cluster::{
     replay::{Goal, SeekError},
     simulator::{Simulation, SimulationConfig},
 };
-use frames::{Frame, action::Misuse};
+use frames::{Frame, action::ActionError};
 use teach_types::figure::{FigureStages, ensure_first_stage};
 use types::{
     settings::{SettingError, Settings},
@@ -26,11 +26,11 @@ pub enum RunError {
     Settings(#[from] SettingError),
     /// An action is invalid in the current state.
     #[error("{line:?}: {why}")]
-    Misuse {
+    Action {
         /// The source text of the line.
         line: String,
         /// The reason the action was rejected.
-        why: Misuse,
+        why: ActionError,
     },
     /// An instruction's target, such as a peer or an in-flight message, does not exist.
     #[error("{line:?}: the instruction has no target")]
@@ -211,7 +211,7 @@ impl Run {
         for action in actions {
             self.sim
                 .act(action)
-                .map_err(|why| RunError::Misuse { line: instruction.text.clone(), why })?;
+                .map_err(|why| RunError::Action { line: instruction.text.clone(), why })?;
         }
         Ok(())
     }

@@ -6,7 +6,7 @@ use cluster::{
     replay::{Continuation, Divergence},
 };
 use frames::{
-    action::Misuse,
+    action::ActionError,
     permission::{self, Permission},
 };
 use mutants::RULE_REGISTRIES;
@@ -67,7 +67,7 @@ pub enum TaskError {
     Script { location: String, error: ScriptError },
     /// The cluster rejected an action of the setup script.
     #[error("failed to start the challenge: {location}{error}")]
-    Action { location: String, error: Misuse },
+    Action { location: String, error: ActionError },
 }
 
 /// A challenge whose setup has already run. It can be reused to check any number of submissions.

@@ -12,7 +12,7 @@ use course::{CourseRun, CourseTest};
 pub use error::{FetchError, ScriptFailure, WorkerError};
 use frames::{
     Frame, TimedAction,
-    action::{Action, ActionOutcome, Misuse},
+    action::{Action, ActionError, ActionOutcome},
     steps::{Branch, CrashPoint, StepMoment, Steps, Subject},
     until::Until,
 };
@@ -625,7 +625,7 @@ pub enum FromConductor {
         /// The id from [`ToConductor::Act`].
         id: RequestId,
         /// The result, or why the action was impossible.
-        result: Result<ActionOutcome, Misuse>,
+        result: Result<ActionOutcome, ActionError>,
     },
     /// The answer to a query.
     Answer {

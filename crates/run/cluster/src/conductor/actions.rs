@@ -3,7 +3,7 @@
 
 use bytes::Bytes;
 use frames::{
-    action::{Action, ActionOutcome, Identity, MAX_STORES, Misuse},
+    action::{Action, ActionError, ActionOutcome, Identity, MAX_STORES},
     workload::Workload,
 };
 use types::{
@@ -28,15 +28,15 @@ impl Conductor {
     ///
     /// # Errors
     ///
-    /// Returns [`Misuse`] if the action is not valid in the current state, which is left unchanged.
-    pub fn act(&mut self, action: Action) -> Result<ActionOutcome, Misuse> {
+    /// Returns [`ActionError`] if the action is not valid in the current state, which is left unchanged.
+    pub fn act(&mut self, action: Action) -> Result<ActionOutcome, ActionError> {
         let outcome = self.execute_action(action)?;
         self.last_change = self.now;
         self.review_requests();
         Ok(outcome)
     }
 
-    fn execute_action(&mut self, action: Action) -> Result<ActionOutcome, Misuse> {
+    fn execute_action(&mut self, action: Action) -> Result<ActionOutcome, ActionError> {
         let settings = self.check_action(&action)?;
         if let Action::Crash { store } | Action::RemoveStore { store } = action {
             self.record_received_output(store);
@@ -100,24 +100,24 @@ impl Conductor {
     }
 
     /// Validates an action against the current state and returns the resulting settings.
-    pub(super) fn check_action(&self, action: &Action) -> Result<Settings, Misuse> {
+    pub(super) fn check_action(&self, action: &Action) -> Result<Settings, ActionError> {
         match action {
             Action::Crash { store } => self.check_store_is_alive(*store)?,
             Action::Start { store } => {
                 if self.require_slot(*store)?.is_alive() {
-                    return Err(Misuse::AlreadyRunning { store: *store });
+                    return Err(ActionError::AlreadyRunning { store: *store });
                 }
             }
             Action::Pause { store } => self.check_pausable(*store)?,
             Action::Resume { store } => {
                 if self.require_slot(*store)?.pause.is_none() {
-                    return Err(Misuse::NotPaused { store: *store });
+                    return Err(ActionError::NotPaused { store: *store });
                 }
             }
             Action::Drift { store, rate } => {
                 self.require_slot(*store)?;
                 if !rate.is_valid() {
-                    return Err(Misuse::BadRate);
+                    return Err(ActionError::BadRate);
                 }
             }
             Action::CorruptRow { store, .. } => self.check_store_is_down(*store)?,
@@ -126,7 +126,7 @@ impl Conductor {
             Action::RemoveStore { store } => self.check_remove_store(*store)?,
             Action::Partition { groups } => {
                 if !is_partition(groups, &self.store_ids()) {
-                    return Err(Misuse::BadGroups);
+                    return Err(ActionError::BadGroups);
                 }
             }
             Action::Heal | Action::Workload(None) => {}
@@ -165,43 +165,43 @@ impl Conductor {
     }
 
     /// Checks that `command` can be sent to `store`. A replica read does not wait for a restart.
-    fn check_target_store(&self, command: &Command, store: StoreId) -> Result<(), Misuse> {
+    fn check_target_store(&self, command: &Command, store: StoreId) -> Result<(), ActionError> {
         if !self.require_slot(store)?.is_alive() && command.consistency().is_some() {
-            return Err(Misuse::NotRunning { store });
+            return Err(ActionError::NotRunning { store });
         }
         Ok(())
     }
 
     /// Checks that the store's disk can be wiped. The scheduler's disk cannot be wiped, because it
     /// holds the only record of the allocated IDs.
-    fn check_wipe(&self, store: StoreId, identity: Identity) -> Result<(), Misuse> {
+    fn check_wipe(&self, store: StoreId, identity: Identity) -> Result<(), ActionError> {
         if store == StoreId::SCHEDULER {
-            return Err(Misuse::NoSuchStore { store });
+            return Err(ActionError::NoSuchStore { store });
         }
         self.check_store_is_down(store)?;
         if identity == Identity::New && self.next_store.get() >= MAX_STORE_ID {
-            return Err(Misuse::NoIdLeft);
+            return Err(ActionError::NoIdLeft);
         }
         Ok(())
     }
 
-    fn check_add_store(&self) -> Result<(), Misuse> {
+    fn check_add_store(&self) -> Result<(), ActionError> {
         if self.store_ids().len() as u64 >= MAX_STORES {
-            return Err(Misuse::TooManyStores { limit: MAX_STORES });
+            return Err(ActionError::TooManyStores { limit: MAX_STORES });
         }
         if self.next_store.get() >= MAX_STORE_ID {
-            return Err(Misuse::NoIdLeft);
+            return Err(ActionError::NoIdLeft);
         }
         Ok(())
     }
 
-    fn check_remove_store(&self, store: StoreId) -> Result<(), Misuse> {
+    fn check_remove_store(&self, store: StoreId) -> Result<(), ActionError> {
         let store_ids = self.store_ids();
         if !store_ids.contains(&store) {
-            return Err(Misuse::NoSuchStore { store });
+            return Err(ActionError::NoSuchStore { store });
         }
         if store_ids.len() == 1 {
-            return Err(Misuse::LastStore { store });
+            return Err(ActionError::LastStore { store });
         }
         Ok(())
     }
@@ -229,67 +229,67 @@ impl Conductor {
         self.slots.keys().copied().filter(|id| *id != StoreId::SCHEDULER).collect()
     }
 
-    fn settings_after_change(&self, name: &str, value: u64) -> Result<Settings, Misuse> {
+    fn settings_after_change(&self, name: &str, value: u64) -> Result<Settings, ActionError> {
         let mut settings = self.settings;
         let name = name.to_owned();
         let spec = TABLE.iter().find(|spec| spec.name == name);
         match spec.map(|spec| spec.scope) {
             None => return Err(SettingError::Unknown { name }.into()),
-            Some(Scope::NewCluster) => return Err(Misuse::NotLive { name }),
+            Some(Scope::NewCluster) => return Err(ActionError::NotLive { name }),
             Some(Scope::Live) if affects_lease(&settings, &name) => {
-                return Err(Misuse::UnderLease { name });
+                return Err(ActionError::UnderLease { name });
             }
             Some(Scope::Live) => settings.set(&name, &value.to_string())?,
         }
         Ok(settings)
     }
 
-    pub(super) fn check_scheduler_exists(&self) -> Result<(), Misuse> {
+    pub(super) fn check_scheduler_exists(&self) -> Result<(), ActionError> {
         if !self.slots.contains_key(&StoreId::SCHEDULER) {
-            return Err(Misuse::NoScheduler);
+            return Err(ActionError::NoScheduler);
         }
         Ok(())
     }
 
-    fn check_pausable(&self, store: StoreId) -> Result<(), Misuse> {
+    fn check_pausable(&self, store: StoreId) -> Result<(), ActionError> {
         let slot = self.require_slot(store)?;
         if slot.state != ProcessState::Up {
-            return Err(Misuse::NotRunning { store });
+            return Err(ActionError::NotRunning { store });
         }
         if slot.pause.is_some() {
-            return Err(Misuse::AlreadyPaused { store });
+            return Err(ActionError::AlreadyPaused { store });
         }
         Ok(())
     }
 
-    fn check_store_is_down(&self, store: StoreId) -> Result<(), Misuse> {
+    fn check_store_is_down(&self, store: StoreId) -> Result<(), ActionError> {
         if self.require_slot(store)?.is_alive() {
-            return Err(Misuse::NotDown { store });
+            return Err(ActionError::NotDown { store });
         }
         Ok(())
     }
 
-    pub(super) fn check_store_is_alive(&self, store: StoreId) -> Result<(), Misuse> {
+    pub(super) fn check_store_is_alive(&self, store: StoreId) -> Result<(), ActionError> {
         if !self.require_slot(store)?.is_alive() {
-            return Err(Misuse::NotRunning { store });
+            return Err(ActionError::NotRunning { store });
         }
         Ok(())
     }
 
-    pub(super) fn require_slot(&self, store: StoreId) -> Result<&Slot, Misuse> {
-        self.slots.get(&store).ok_or(Misuse::NoSuchStore { store })
+    pub(super) fn require_slot(&self, store: StoreId) -> Result<&Slot, ActionError> {
+        self.slots.get(&store).ok_or(ActionError::NoSuchStore { store })
     }
 }
 
-fn check_workload(workload: Workload) -> Result<(), Misuse> {
+fn check_workload(workload: Workload) -> Result<(), ActionError> {
     let Some(parameter) = workload.invalid_parameter() else {
         return Ok(());
     };
     let (min, max) = parameter.range();
-    Err(Misuse::BadWorkload { name: parameter.name.to_owned(), min, max })
+    Err(ActionError::BadWorkload { name: parameter.name.to_owned(), min, max })
 }
 
-fn check_command(command: &Command) -> Result<(), Misuse> {
+fn check_command(command: &Command) -> Result<(), ActionError> {
     let check_value = |value: &Bytes| check_length(value, MAX_VALUE_BYTES);
     if let Command::Scan { start, end, .. } = &*command.plain() {
         check_length(start, MAX_KEY_BYTES)?;
@@ -297,7 +297,7 @@ fn check_command(command: &Command) -> Result<(), Misuse> {
     }
     for (_, key) in command.keys() {
         if key.is_empty() {
-            return Err(Misuse::EmptyKey);
+            return Err(ActionError::EmptyKey);
         }
         check_length(key, MAX_KEY_BYTES)?;
     }
@@ -317,22 +317,22 @@ fn check_command(command: &Command) -> Result<(), Misuse> {
     }
 }
 
-pub(super) fn check_length(text: &Bytes, limit: u64) -> Result<(), Misuse> {
+pub(super) fn check_length(text: &Bytes, limit: u64) -> Result<(), ActionError> {
     let bytes = text.len() as u64;
     if bytes > limit {
-        return Err(Misuse::TooLong { bytes, limit });
+        return Err(ActionError::TooLong { bytes, limit });
     }
     Ok(())
 }
 
-fn check_batch(batch: &[Change]) -> Result<(), Misuse> {
+fn check_batch(batch: &[Change]) -> Result<(), ActionError> {
     let changes = batch.len() as u64;
     if !(1..=MAX_BATCH_CHANGES).contains(&changes) {
-        return Err(Misuse::BadBatch { changes, limit: MAX_BATCH_CHANGES });
+        return Err(ActionError::BadBatch { changes, limit: MAX_BATCH_CHANGES });
     }
     let bytes = batch.iter().map(|change| change.size_bytes() as u64).sum();
     if bytes > MAX_BATCH_BYTES {
-        return Err(Misuse::BatchTooLong { bytes, limit: MAX_BATCH_BYTES });
+        return Err(ActionError::BatchTooLong { bytes, limit: MAX_BATCH_BYTES });
     }
     Ok(())
 }

@@ -4,7 +4,7 @@
 
 use frames::{
     AdminGoal,
-    action::{Action, Misuse},
+    action::{Action, ActionError},
 };
 use types::{
     admin::{AdminError, AdminId, AdminReply, AdminState},
@@ -36,11 +36,11 @@ impl Conductor {
         &self,
         store: StoreId,
         command: &AdminCommand,
-    ) -> Result<(), Misuse> {
+    ) -> Result<(), ActionError> {
         self.check_store_exists(store)?;
         self.check_membership_change_allowed(command.is_membership_change())?;
         if command.has_preallocated_ids() {
-            return Err(Misuse::NamesNewIds);
+            return Err(ActionError::NamesNewIds);
         }
         match command {
             AdminCommand::AddVoter { store } => self.check_store_exists(*store),
@@ -48,7 +48,7 @@ impl Conductor {
                 voters.iter().try_for_each(|store| self.check_store_exists(*store))?;
                 let distinct: SortedSet<_> = voters.iter().collect();
                 if voters.is_empty() || distinct.len() != voters.len() {
-                    return Err(Misuse::BadVoters);
+                    return Err(ActionError::BadVoters);
                 }
                 Ok(())
             }
@@ -59,7 +59,10 @@ impl Conductor {
         }
     }
 
-    pub(super) fn check_operator_request(&self, request: &OperatorRequest) -> Result<(), Misuse> {
+    pub(super) fn check_operator_request(
+        &self,
+        request: &OperatorRequest,
+    ) -> Result<(), ActionError> {
         self.check_scheduler_exists()?;
         self.check_membership_change_allowed(request.is_membership_change())?;
         match request {
@@ -68,16 +71,19 @@ impl Conductor {
         }
     }
 
-    fn check_store_exists(&self, store: StoreId) -> Result<(), Misuse> {
+    fn check_store_exists(&self, store: StoreId) -> Result<(), ActionError> {
         if store == StoreId::SCHEDULER {
-            return Err(Misuse::NoSuchStore { store });
+            return Err(ActionError::NoSuchStore { store });
         }
         self.require_slot(store).map(drop)
     }
 
-    pub(super) fn check_membership_change_allowed(&self, is_change: bool) -> Result<(), Misuse> {
+    pub(super) fn check_membership_change_allowed(
+        &self,
+        is_change: bool,
+    ) -> Result<(), ActionError> {
         if is_change && self.settings.dialect().fixed_membership {
-            return Err(Misuse::FixedMembership);
+            return Err(ActionError::FixedMembership);
         }
         Ok(())
     }

@@ -3,7 +3,7 @@
 
 use frames::{
     OperationState,
-    action::{Action, Misuse},
+    action::{Action, ActionError},
 };
 use serde::{Deserialize, Serialize};
 use types::{
@@ -70,8 +70,8 @@ impl Conductor {
     ///
     /// # Errors
     ///
-    /// Returns [`Misuse`] if the command is invalid, which can happen in a corrupt recording.
-    pub(crate) fn replay_client_input(&mut self, input: ClientInput) -> Result<(), Misuse> {
+    /// Returns [`ActionError`] if the command is invalid, which can happen in a corrupt recording.
+    pub(crate) fn replay_client_input(&mut self, input: ClientInput) -> Result<(), ActionError> {
         match input {
             ClientInput::Drive { client, command, via } => {
                 self.check_action(&Action::Submit { command: command.clone(), via })?;

@@ -2,7 +2,7 @@
 
 use frames::{
     HoldReason, LossReason, MessageFrame,
-    action::{MAX_DELAY_MS, MessageAction, Misuse},
+    action::{ActionError, MAX_DELAY_MS, MessageAction},
 };
 use types::{id::StoreId, link::LinkPlan};
 
@@ -25,11 +25,11 @@ impl Conductor {
         from: StoreId,
         to: StoreId,
         plan: Option<&LinkPlan>,
-    ) -> Result<(), Misuse> {
+    ) -> Result<(), ActionError> {
         self.require_slot(from)?;
         self.require_slot(to)?;
         if from == to {
-            return Err(Misuse::NoSuchLink { store: from });
+            return Err(ActionError::NoSuchLink { store: from });
         }
         plan.map_or(Ok(()), LinkPlan::validate)?;
         Ok(())
@@ -88,20 +88,20 @@ impl Conductor {
         &self,
         key: MessageKey,
         action: MessageAction,
-    ) -> Result<(), Misuse> {
+    ) -> Result<(), ActionError> {
         let (id, duplicate) = key;
-        let flight = self.find_message(key).ok_or(Misuse::NoSuchMessage { id })?;
+        let flight = self.find_message(key).ok_or(ActionError::NoSuchMessage { id })?;
         let is_held_by_user = flight.frame.held.is_some_and(|held| held.by == HoldReason::User);
         match action {
             MessageAction::Hold | MessageAction::Delay { .. } if is_held_by_user => {
-                Err(Misuse::MessageHeld { id })
+                Err(ActionError::MessageHeld { id })
             }
-            MessageAction::Release if !is_held_by_user => Err(Misuse::MessageNotHeld { id }),
+            MessageAction::Release if !is_held_by_user => Err(ActionError::MessageNotHeld { id }),
             MessageAction::Delay { ms } if !(1..=MAX_DELAY_MS).contains(&ms) => {
-                Err(Misuse::BadDelay { ms, limit: MAX_DELAY_MS })
+                Err(ActionError::BadDelay { ms, limit: MAX_DELAY_MS })
             }
             MessageAction::Double if self.find_message((id, !duplicate)).is_some() => {
-                Err(Misuse::MessageDoubled { id })
+                Err(ActionError::MessageDoubled { id })
             }
             _ => Ok(()),
         }

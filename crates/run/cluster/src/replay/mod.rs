@@ -351,10 +351,10 @@ impl<'a> Replayer<'a> {
             ExternalInput::Act(action) => {
                 self.registries
                     .check_action(action)
-                    .map_err(|misuse| self.invalid_input_error(misuse))?;
+                    .map_err(|error| self.invalid_input_error(error))?;
                 self.conductor
                     .act(action.clone())
-                    .map_err(|misuse| self.invalid_input_error(misuse))?;
+                    .map_err(|error| self.invalid_input_error(error))?;
             }
             ExternalInput::Step => self.step()?,
             ExternalInput::OutputReceived(store) => {
@@ -394,7 +394,7 @@ impl<'a> Replayer<'a> {
             ExternalInput::Client(input) => {
                 self.conductor
                     .replay_client_input(input.clone())
-                    .map_err(|misuse| self.invalid_input_error(misuse))?;
+                    .map_err(|error| self.invalid_input_error(error))?;
             }
         }
         self.verify_and_apply_effects()

@@ -10,7 +10,7 @@ mod script_step;
 
 use frames::{
     HoldReason, MessageFrame,
-    action::{Action, ActionOutcome, MessageAction, Misuse},
+    action::{Action, ActionError, ActionOutcome, MessageAction},
 };
 use raftstore::image::MemoryDisk;
 use types::{
@@ -217,9 +217,9 @@ impl Simulation {
     ///
     /// # Errors
     ///
-    /// Returns [`Misuse`] if the action is invalid or names an unknown injected bug. The state is
+    /// Returns [`ActionError`] if the action is invalid or names an unknown injected bug. The state is
     /// left unchanged.
-    pub fn act(&mut self, action: Action) -> Result<ActionOutcome, Misuse> {
+    pub fn act(&mut self, action: Action) -> Result<ActionOutcome, ActionError> {
         self.host.registries().check_action(&action)?;
         let acted = self.conductor.act(action);
         self.host.execute_effects(&mut self.conductor);

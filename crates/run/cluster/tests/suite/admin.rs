@@ -1,7 +1,7 @@
 //! Tests that every admin request either completes or fails with a reason.
 
 use cluster::simulator::SimulationConfig;
-use frames::action::{Action, Misuse};
+use frames::action::{Action, ActionError};
 use types::{
     admin::{ADMIN_TIMEOUT_MS, AdminError, AdminState},
     id::{PeerId, RegionId, StoreId},
@@ -190,15 +190,15 @@ fn restart_interrupts_pending_admin_request() {
 fn explicit_peer_ids_and_invalid_voters_are_rejected() {
     let peer = PeerMeta { id: PeerId::new(99), store: store(4) };
     let mut sim = five_store_cluster(true);
-    for (command, misuse) in [
-        (AdminCommand::Step(OperatorStep::AddPeer { peer }), Misuse::NamesNewIds),
-        (change_voters_command(&[]), Misuse::BadVoters),
-        (change_voters_command(&[4, 4]), Misuse::BadVoters),
-        (change_voters_command(&[0]), Misuse::NoSuchStore { store: SCHEDULER }),
-        (change_voters_command(&[6]), Misuse::NoSuchStore { store: store(6) }),
+    for (command, error) in [
+        (AdminCommand::Step(OperatorStep::AddPeer { peer }), ActionError::NamesNewIds),
+        (change_voters_command(&[]), ActionError::BadVoters),
+        (change_voters_command(&[4, 4]), ActionError::BadVoters),
+        (change_voters_command(&[0]), ActionError::NoSuchStore { store: SCHEDULER }),
+        (change_voters_command(&[6]), ActionError::NoSuchStore { store: store(6) }),
     ] {
         let request = AdminRequest { region: R1, command };
-        assert_eq!(sim.act(Action::Admin { store: S1, request }), Err(misuse));
+        assert_eq!(sim.act(Action::Admin { store: S1, request }), Err(error));
     }
 }
 

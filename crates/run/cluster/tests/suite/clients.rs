@@ -9,7 +9,7 @@ use cluster::{
 };
 use frames::{
     OperationState,
-    action::{Action, ActionOutcome, Misuse},
+    action::{Action, ActionError, ActionOutcome},
 };
 use linearizability::{Budget, Verdict};
 use types::{
@@ -124,11 +124,11 @@ fn oversized_append_fails_without_effect() {
     let longer = "x".repeat(max + 1);
     for command in [append("k", &longer), cas("k", Some(&longer), ""), cas("k", None, &longer)] {
         let result = sim.act(Action::Submit { command, via: None });
-        assert_eq!(result, Err(Misuse::TooLong { bytes, limit }));
+        assert_eq!(result, Err(ActionError::TooLong { bytes, limit }));
     }
     for command in [append("", "v"), cas("", None, "v")] {
         let result = sim.act(Action::Submit { command, via: None });
-        assert_eq!(result, Err(Misuse::EmptyKey));
+        assert_eq!(result, Err(ActionError::EmptyKey));
     }
 }
 
@@ -150,12 +150,12 @@ fn batch_enforces_count_and_size_limits() {
     for changes in [0, limit + 1] {
         let sizes = vec![1; usize::try_from(changes).expect("value fits")];
         let result = sim.act(batch(&sizes));
-        assert_eq!(result, Err(Misuse::BadBatch { changes, limit }));
+        assert_eq!(result, Err(ActionError::BadBatch { changes, limit }));
     }
     let (limit, half) = (MAX_BATCH_BYTES, MAX_BATCH_BYTES / 2);
     let result = sim.act(batch(&[half, half]));
     let bytes = limit + 4;
-    assert_eq!(result, Err(Misuse::BatchTooLong { bytes, limit }));
+    assert_eq!(result, Err(ActionError::BatchTooLong { bytes, limit }));
     let Ok(ActionOutcome::Submitted(id)) = sim.act(batch(&[half, half - 4])) else {
         panic!("a batch at the size limit was rejected");
     };

@@ -1,7 +1,7 @@
 //! Tests of dialect settings and of changing timers at runtime.
 
 use cluster::simulator::SimulationConfig;
-use frames::action::{Action, ActionOutcome, Misuse};
+use frames::action::{Action, ActionError, ActionOutcome};
 use types::{
     id::{RegionId, StoreId},
     raft::Preset,
@@ -56,7 +56,7 @@ fn timer_changes_are_rejected_with_lease_reads() {
     for name in ["election_ticks", "heartbeat_ticks", "tick_ms"] {
         let name = name.to_owned();
         let refused = sim.act(change_setting_action(&name, 7));
-        assert_eq!(refused, Err(Misuse::UnderLease { name }));
+        assert_eq!(refused, Err(ActionError::UnderLease { name }));
     }
     assert_eq!(sim.act(change_setting_action("loss_permille", 7)), Ok(ActionOutcome::Done));
 }
@@ -75,7 +75,7 @@ fn fixed_membership_dialect_rejects_conf_change() {
     };
     let by_operator = Action::Operator { request: OperatorRequest::AddPeer { region, store } };
     for action in [by_admin, by_operator] {
-        assert_eq!(sim.act(action), Err(Misuse::FixedMembership));
+        assert_eq!(sim.act(action), Err(ActionError::FixedMembership));
     }
     let transfer = Action::Operator {
         request: OperatorRequest::TransferLeader { region, to: StoreId::new(2) },

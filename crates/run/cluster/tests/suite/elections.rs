@@ -1,6 +1,6 @@
 use frames::{
     LossReason,
-    action::{Action, Misuse},
+    action::{Action, ActionError},
 };
 use types::raft::Role;
 
@@ -193,7 +193,7 @@ fn blocking_link_to_unknown_store_is_rejected() {
     let (mut sim, leader) = cluster_with_leader(6);
     let ways = vec![(leader, store(99))];
     let refused = sim.act(Action::Block { ways });
-    assert_eq!(refused, Err(Misuse::NoSuchStore { store: store(99) }));
+    assert_eq!(refused, Err(ActionError::NoSuchStore { store: store(99) }));
 }
 
 /// The simulated host injects no delays, so any leader change would be caused by the cluster

@@ -4,7 +4,7 @@ use cluster::SavedCluster;
 use faults::{FaultKind, FaultTiming, random_script};
 use frames::{
     HoldReason, LossReason, MessageFrame,
-    action::{Action, Identity, MAX_DELAY_MS, MessageAction, Misuse},
+    action::{Action, ActionError, Identity, MAX_DELAY_MS, MessageAction},
 };
 use types::{
     id::StoreId,
@@ -206,7 +206,7 @@ fn held_message_stays_held_after_heal() {
     let id = message.id;
     for forbidden in [MessageAction::Hold, MessageAction::Delay { ms: 5 }] {
         let refused = sim.act(build_message_action(&message, forbidden));
-        assert_eq!(refused, Err(Misuse::MessageHeld { id }));
+        assert_eq!(refused, Err(ActionError::MessageHeld { id }));
     }
     act(&mut sim, build_message_action(&message, MessageAction::Release));
     let released = find_message(&mut sim, &message).expect("released message is missing");
@@ -257,19 +257,25 @@ fn invalid_message_or_link_action_has_no_effect() {
         smaller: "latency_ms_min".to_owned(),
         larger: "latency_ms_max".to_owned(),
     };
-    for (action, misuse) in [
-        (build_message_action(&gone, MessageAction::Hold), Misuse::NoSuchMessage { id: gone.id }),
-        (build_message_action(&message, MessageAction::Release), Misuse::MessageNotHeld { id }),
-        (build_message_action(&message, MessageAction::Double), Misuse::MessageDoubled { id }),
+    for (action, error) in [
+        (
+            build_message_action(&gone, MessageAction::Hold),
+            ActionError::NoSuchMessage { id: gone.id },
+        ),
+        (
+            build_message_action(&message, MessageAction::Release),
+            ActionError::MessageNotHeld { id },
+        ),
+        (build_message_action(&message, MessageAction::Double), ActionError::MessageDoubled { id }),
         (
             build_message_action(&message, MessageAction::Delay { ms }),
-            Misuse::BadDelay { ms, limit },
+            ActionError::BadDelay { ms, limit },
         ),
-        (own(store(1), store(9), None), Misuse::NoSuchStore { store: store(9) }),
-        (own(store(1), store(1), None), Misuse::NoSuchLink { store: store(1) }),
-        (own(store(1), store(2), broken), Misuse::Setting(order)),
+        (own(store(1), store(9), None), ActionError::NoSuchStore { store: store(9) }),
+        (own(store(1), store(1), None), ActionError::NoSuchLink { store: store(1) }),
+        (own(store(1), store(2), broken), ActionError::Setting(order)),
     ] {
-        assert_eq!(sim.act(action), Err(misuse));
+        assert_eq!(sim.act(action), Err(error));
     }
     assert_eq!(sim.segment_end(), before);
 }

@@ -9,7 +9,7 @@ use cluster::{
 };
 use frames::{
     MessageDetail, OperationState, ProcessStatus, StoreFrame,
-    action::{Action, ActionOutcome, DISK_STALL_MS, Identity, Misuse},
+    action::{Action, ActionError, ActionOutcome, DISK_STALL_MS, Identity},
 };
 use invariants::Invariant;
 use raftstore::audit;
@@ -61,7 +61,7 @@ fn paused_store_is_silent_and_rejects_second_pause() {
     let (mut sim, _) = cluster_with_leader(2);
     let store = any_follower(&sim);
     act(&mut sim, Action::Pause { store });
-    assert_eq!(sim.act(Action::Pause { store }), Err(Misuse::AlreadyPaused { store }));
+    assert_eq!(sim.act(Action::Pause { store }), Err(ActionError::AlreadyPaused { store }));
     // Wait for the messages that the store sent before the pause to be delivered.
     sim.run_ms(100);
     let sent = |sim: &mut Sim| {
@@ -76,7 +76,7 @@ fn paused_store_is_silent_and_rejects_second_pause() {
     write(&mut sim, "key", "value");
     assert_eq!(peer(&sim, store).applied, before);
     crash(&mut sim, store);
-    assert_eq!(sim.act(Action::Resume { store }), Err(Misuse::NotPaused { store }));
+    assert_eq!(sim.act(Action::Resume { store }), Err(ActionError::NotPaused { store }));
     start_store(&mut sim, store);
     converge(&mut sim);
     check_replay(&mut sim);
@@ -102,7 +102,7 @@ fn store_with_fast_clock_campaigns_first() {
     assert!(wins >= 18, "the fast clock won only {wins} of 20");
     let rate = ClockRate { numer: 3, denom: 1 };
     let drift = Action::Drift { store: store(1), rate };
-    assert_eq!(default_cluster(1).act(drift), Err(Misuse::BadRate));
+    assert_eq!(default_cluster(1).act(drift), Err(ActionError::BadRate));
 }
 
 #[test]
@@ -234,7 +234,7 @@ fn corrupt_row_prevents_start_until_wipe() {
         write(&mut sim, "key", "value");
         sim.run_ms(500);
         let store = any_follower(&sim);
-        assert_eq!(sim.act(Action::CorruptRow { store, nth }), Err(Misuse::NotDown { store }));
+        assert_eq!(sim.act(Action::CorruptRow { store, nth }), Err(ActionError::NotDown { store }));
         crash(&mut sim, store);
         act(&mut sim, Action::CorruptRow { store, nth });
         for _ in 0..2 {

@@ -1,6 +1,6 @@
 use frames::{
     OperationState,
-    action::{Action, ActionOutcome, Misuse},
+    action::{Action, ActionError, ActionOutcome},
 };
 use types::{
     settings::SettingError,
@@ -115,20 +115,26 @@ fn invalid_action_has_no_effect() {
     let set = |name: &str, value| Action::Set { name: name.to_owned(), value };
     let submit = |command| Action::Submit { command, via: None };
     let cases = [
-        (Action::Crash { store: store(9) }, Misuse::NoSuchStore { store: store(9) }),
-        (Action::Start { store: store(1) }, Misuse::AlreadyRunning { store: store(1) }),
-        (Action::Partition { groups: vec![] }, Misuse::BadGroups),
-        (Action::Partition { groups: vec![vec![store(1)], vec![store(2)]] }, Misuse::BadGroups),
-        (submit(put("", "value")), Misuse::EmptyKey),
+        (Action::Crash { store: store(9) }, ActionError::NoSuchStore { store: store(9) }),
+        (Action::Start { store: store(1) }, ActionError::AlreadyRunning { store: store(1) }),
+        (Action::Partition { groups: vec![] }, ActionError::BadGroups),
+        (
+            Action::Partition { groups: vec![vec![store(1)], vec![store(2)]] },
+            ActionError::BadGroups,
+        ),
+        (submit(put("", "value")), ActionError::EmptyKey),
         (
             submit(get(&"x".repeat(5_000))),
-            Misuse::TooLong { bytes: 5_000, limit: types::store::MAX_KEY_BYTES },
+            ActionError::TooLong { bytes: 5_000, limit: types::store::MAX_KEY_BYTES },
         ),
-        (set("stores", 7), Misuse::NotLive { name: "stores".to_owned() }),
-        (set("nothing", 7), Misuse::Setting(SettingError::Unknown { name: "nothing".to_owned() })),
+        (set("stores", 7), ActionError::NotLive { name: "stores".to_owned() }),
+        (
+            set("nothing", 7),
+            ActionError::Setting(SettingError::Unknown { name: "nothing".to_owned() }),
+        ),
     ];
-    for (action, misuse) in cases {
-        assert_eq!(sim.act(action), Err(misuse));
+    for (action, error) in cases {
+        assert_eq!(sim.act(action), Err(error));
     }
     assert_eq!(sim.segment_end(), before);
     assert_eq!(sim.act(set("loss_permille", 10)), Ok(ActionOutcome::Done));

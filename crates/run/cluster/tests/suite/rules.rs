@@ -5,7 +5,7 @@ use cluster::{
     replay::{replay, replay_with_registries},
     simulator::{HostConfig, Simulation, SimulationConfig},
 };
-use frames::action::{Action, Misuse};
+use frames::action::{Action, ActionError};
 use raft::quorum::VoteResult;
 use raftstore::{CORRECT, RuleRegistry, Rules};
 use types::{ENGINE_VERSION, id::StoreId, raft::Role, time::VirtualTime};
@@ -138,8 +138,8 @@ fn injecting_unknown_bug_is_rejected() {
     let before = (sim.segment_end(), sim.recording().len());
     let name = "no such rule".to_owned();
     let refused = sim.act(Action::Rule { store: store(1), name: Some(name.clone()) });
-    assert_eq!(refused, Err(Misuse::NoSuchRules { name }));
+    assert_eq!(refused, Err(ActionError::NoSuchRules { name }));
     let unknown_store = sim.act(Action::Rule { store: store(99), name: None });
-    assert_eq!(unknown_store, Err(Misuse::NoSuchStore { store: store(99) }));
+    assert_eq!(unknown_store, Err(ActionError::NoSuchStore { store: store(99) }));
     assert_eq!((sim.segment_end(), sim.recording().len()), before);
 }

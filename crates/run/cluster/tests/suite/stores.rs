@@ -3,7 +3,7 @@
 use cluster::simulator::SimulationConfig;
 use frames::{
     ProcessStatus,
-    action::{Action, ActionOutcome, MAX_STORES, Misuse},
+    action::{Action, ActionError, ActionOutcome, MAX_STORES},
 };
 use types::{
     id::{RegionId, StoreId},
@@ -102,12 +102,12 @@ fn store_count_stays_between_1_and_9() {
         add_store(&mut sim);
     }
     let limit = MAX_STORES;
-    assert_eq!(sim.act(Action::AddStore), Err(Misuse::TooManyStores { limit }));
+    assert_eq!(sim.act(Action::AddStore), Err(ActionError::TooManyStores { limit }));
     let scheduler = StoreId::SCHEDULER;
     for removed in [scheduler, store(10)] {
         assert_eq!(
             sim.act(Action::RemoveStore { store: removed }),
-            Err(Misuse::NoSuchStore { store: removed })
+            Err(ActionError::NoSuchStore { store: removed })
         );
     }
     for id in 2..=MAX_STORES {
@@ -117,7 +117,7 @@ fn store_count_stays_between_1_and_9() {
     let last = store(1);
     assert_eq!(
         sim.act(Action::RemoveStore { store: last }),
-        Err(Misuse::LastStore { store: last })
+        Err(ActionError::LastStore { store: last })
     );
     sim.reload();
     sim.run_ms(500);

@@ -3,7 +3,7 @@
 use cluster::HistoryChecker;
 use frames::{
     FactFrame,
-    action::{Action, Misuse},
+    action::{Action, ActionError},
     workload::{LoadSample, Workload},
 };
 use types::{
@@ -127,6 +127,6 @@ fn out_of_range_workload_is_rejected() {
     let (name, min, max) = ("per_second".to_owned(), 1, 5_000);
     assert_eq!(
         sim.act(Action::Workload(Some(workload))),
-        Err(Misuse::BadWorkload { name, min, max })
+        Err(ActionError::BadWorkload { name, min, max })
     );
 }

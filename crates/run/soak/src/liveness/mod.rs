@@ -116,8 +116,8 @@ impl LivenessRun<'_> {
 
     fn act(&mut self, action: Action) {
         self.trace.push(format!("{}: {action:?}", self.sim.conductor().now()));
-        if let Err(misuse) = self.sim.act(action) {
-            panic!("{misuse}: {:?}", self.trace);
+        if let Err(error) = self.sim.act(action) {
+            panic!("{error}: {:?}", self.trace);
         }
     }
 

@@ -2,7 +2,7 @@
 
 use frames::{
     OperationState,
-    action::{ActionOutcome, Misuse},
+    action::{ActionError, ActionOutcome},
 };
 use types::{id::StoreId, io::Stop, raft::LogIndex, store::CommandResult};
 
@@ -22,7 +22,7 @@ pub(super) enum Failure {
     #[error("unknown instruction {0:?}; see tests/course-tests.md")]
     UnknownInstruction(String),
     #[error(transparent)]
-    Misuse(#[from] Misuse),
+    Action(#[from] ActionError),
     #[error(transparent)]
     Run(#[from] RunError),
     #[error("no other store is connected")]

@@ -3,7 +3,7 @@
 use cluster::{Recording, replay::replay_with_registries};
 use frames::{
     Frame, OperationState,
-    action::{Action, Misuse},
+    action::{Action, ActionError},
 };
 use mutants::RULE_REGISTRIES;
 use scenario::{Line, Run};
@@ -133,7 +133,7 @@ fn read_from_unavailable_replica_reports_reason() {
     };
     let store = StoreId::new(2);
     let result = run.sim_mut().act(Action::Submit { command, via: Some(store) });
-    assert_eq!(result, Err(Misuse::NotRunning { store }));
+    assert_eq!(result, Err(ActionError::NotRunning { store }));
     assert!(Line::try_from("stale-get x".to_owned()).is_err());
     assert!(Line::try_from("stale-get x = 1 via S1".to_owned()).is_err());
 }

@@ -306,7 +306,7 @@ fn queued_action_sees_result_of_previous_action() {
     let crash = sent(&dispatch(&mut model, Msg::Run(commands::CRASH.on(S2))));
     let Some(&ToConductor::Act { id, .. }) = crash.last() else { panic!("{crash:?}") };
     // A rejected action has no effect. The next frame replaces all acknowledged pending actions.
-    let refused = frames::action::Misuse::NotRunning { store: S2 };
+    let refused = frames::action::ActionError::NotRunning { store: S2 };
     let answers = [Err(refused), Ok(frames::action::ActionOutcome::Done)];
     let mut receive = |message| model.update(Event::Conductor(Box::new(message)), 0.0);
     let [no, yes] = answers.map(|result| FromConductor::Acted { id, result });

@@ -9,7 +9,7 @@ use crate::{
     text::{
         Message, admin,
         variants::{
-            describe_misuse, describe_notice, describe_query_error, describe_setting_error,
+            describe_action_error, describe_notice, describe_query_error, describe_setting_error,
             store_message, with_reason,
         },
     },
@@ -24,7 +24,7 @@ pub fn describe_page_notice(notice: &PageNotice) -> Vec<Message> {
         PageNotice::NoFile(error) => {
             return vec![message!("notice-no-file"), describe_query_error(error)];
         }
-        PageNotice::Misuse(error) => describe_misuse(error),
+        PageNotice::Action(error) => describe_action_error(error),
         PageNotice::Unreadable(reason) => with_reason(key!("notice-unreadable"), reason),
         PageNotice::NotAllowed => message!("notice-not-allowed"),
         PageNotice::Crashed(store, moment) => store_message(crash_notice_key(*moment), *store),

@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use frames::{Frame, action::Misuse};
+use frames::{Frame, action::ActionError};
 use protocol::{
     Answer, FromConductor, Notice, QueryError, ReplayError, ReplayResult, RequestId, Run,
     UNSAVED_COPY,
@@ -146,22 +146,22 @@ impl Model {
         self.open_deferred_run();
     }
 
-    pub(super) fn on_action_result(&mut self, id: RequestId, result: Result<(), Misuse>) {
+    pub(super) fn on_action_result(&mut self, id: RequestId, result: Result<(), ActionError>) {
         let session = &mut self.page.session;
         session.pending.acknowledge(id, result.is_ok());
         session.challenge.moves += usize::from(result.is_ok());
         self.reload.request = None;
         let purpose = session.queries.pending.remove(&id);
-        if let Err(misuse) = &result
+        if let Err(error) = &result
             && purpose != Some(Purpose::Submit)
         {
-            session.notify(PageNotice::Misuse(misuse.clone()));
+            session.notify(PageNotice::Action(error.clone()));
         }
         match (purpose, result) {
             (Some(Purpose::HostAct(request)), result) => {
                 self.request(HostMsg::Acted(request, result));
             }
-            (Some(Purpose::Submit), Err(misuse)) => self.request(ClientMsg::Rejected(misuse)),
+            (Some(Purpose::Submit), Err(error)) => self.request(ClientMsg::Rejected(error)),
             (Some(Purpose::Setting(name)), Err(_)) => self.request(SettingsMsg::Rejected(name)),
             _ => {}
         }

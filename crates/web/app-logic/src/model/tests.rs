@@ -2,7 +2,7 @@
 
 use frames::{
     Frame, ProcessStatus,
-    action::{Action, Misuse},
+    action::{Action, ActionError},
 };
 use protocol::{Answer, ClusterName, DiskKind, FromConductor, Query, QueryError, Run, ToConductor};
 use types::{
@@ -177,9 +177,9 @@ fn rejected_command_shows_error_in_form() {
     let [ToConductor::Act { id, .. }] = sent_messages(&effects)[..] else {
         panic!("expected one action, got {effects:?}");
     };
-    let (id, result) = (*id, Err(Misuse::EmptyKey));
+    let (id, result) = (*id, Err(ActionError::EmptyKey));
     receive(&mut model, FromConductor::Acted { id, result });
-    assert_eq!(model.client.error, Some(Misuse::EmptyKey));
+    assert_eq!(model.client.error, Some(ActionError::EmptyKey));
     assert_eq!(model.session.notices.len(), 0);
     dispatch(&mut model, Msg::Client(ClientMsg::Edit(Field::Key, "k".to_owned())));
     assert_eq!(model.client.error, None);

@@ -3,7 +3,7 @@
 
 use frames::{
     Frame,
-    action::{AdminOperation, Misuse},
+    action::{ActionError, AdminOperation},
 };
 use protocol::Notice;
 use types::{
@@ -28,7 +28,7 @@ pub enum PageNotice {
     /// A notice from the conductor.
     Notice(Notice),
     /// An action was rejected.
-    Misuse(Misuse),
+    Action(ActionError),
     /// An administrative request has failed or was interrupted.
     AdminFailed(AdminOperation),
     /// A store reached its scheduled crash point.
@@ -71,7 +71,7 @@ impl PageNotice {
     pub(super) const fn is_about_action(&self) -> bool {
         matches!(
             self,
-            Self::Misuse(_) | Self::AdminFailed(_) | Self::Crashed(..) | Self::NotAllowed
+            Self::Action(_) | Self::AdminFailed(_) | Self::Crashed(..) | Self::NotAllowed
         )
     }
 

@@ -3,7 +3,7 @@
 
 use frames::{
     Held, HoldReason, OperationState, PendingIo, ProcessStatus,
-    action::{Action, MessageAction, Misuse},
+    action::{Action, ActionError, MessageAction},
 };
 use i18n::{Key, key, message};
 use protocol::{DiskKind, Notice, OpenError, QueryError};
@@ -194,67 +194,87 @@ pub(crate) fn store_message(key: Key, store: StoreId) -> Message {
 
 /// Describes why an action was rejected.
 #[must_use]
-pub fn describe_misuse(misuse: &Misuse) -> Message {
-    match misuse {
-        Misuse::NoSuchStore { store } => store_message(key!("misuse-no-such-store"), *store),
-        Misuse::NotRunning { store } => store_message(key!("misuse-not-running"), *store),
-        Misuse::AlreadyRunning { store } => store_message(key!("misuse-already-running"), *store),
-        Misuse::NotDown { store } => store_message(key!("misuse-not-down"), *store),
-        Misuse::AlreadyPaused { store } => store_message(key!("misuse-already-paused"), *store),
-        Misuse::NotPaused { store } => store_message(key!("misuse-not-paused"), *store),
-        Misuse::BadRate => message!("misuse-bad-rate"),
-        Misuse::NoScheduler => message!("misuse-no-scheduler"),
-        Misuse::NoIdLeft => message!("misuse-no-id-left"),
-        Misuse::TooManyStores { limit } => {
-            message!("misuse-too-many-stores", limit = limit.to_string())
+pub fn describe_action_error(error: &ActionError) -> Message {
+    match error {
+        ActionError::NoSuchStore { store } => {
+            store_message(key!("action-error-no-such-store"), *store)
         }
-        Misuse::LastStore { store } => store_message(key!("misuse-last-store"), *store),
-        Misuse::NoSuchRules { name } => {
-            message!("misuse-no-such-bug", rule = name.clone())
+        ActionError::NotRunning { store } => {
+            store_message(key!("action-error-not-running"), *store)
         }
-        Misuse::BadGroups => message!("misuse-bad-groups"),
-        Misuse::TooLong { bytes, limit } => {
-            message!("misuse-too-long", bytes = bytes.to_string(), limit = limit.to_string())
+        ActionError::AlreadyRunning { store } => {
+            store_message(key!("action-error-already-running"), *store)
         }
-        Misuse::BadBatch { changes, limit } => {
-            message!("misuse-bad-batch", changes = changes.to_string(), limit = limit.to_string())
+        ActionError::NotDown { store } => store_message(key!("action-error-not-down"), *store),
+        ActionError::AlreadyPaused { store } => {
+            store_message(key!("action-error-already-paused"), *store)
         }
-        Misuse::BatchTooLong { bytes, limit } => {
-            message!("misuse-batch-too-long", bytes = bytes.to_string(), limit = limit.to_string())
+        ActionError::NotPaused { store } => store_message(key!("action-error-not-paused"), *store),
+        ActionError::BadRate => message!("action-error-bad-rate"),
+        ActionError::NoScheduler => message!("action-error-no-scheduler"),
+        ActionError::NoIdLeft => message!("action-error-no-id-left"),
+        ActionError::TooManyStores { limit } => {
+            message!("action-error-too-many-stores", limit = limit.to_string())
         }
-        Misuse::EmptyKey => message!("misuse-empty-key"),
-        Misuse::NoSuchLink { store } => store_message(key!("misuse-no-such-link"), *store),
-        Misuse::NoSuchMessage { id } => {
-            describe_message_misuse(key!("misuse-no-such-message"), *id)
+        ActionError::LastStore { store } => store_message(key!("action-error-last-store"), *store),
+        ActionError::NoSuchRules { name } => {
+            message!("action-error-no-such-bug", rule = name.clone())
         }
-        Misuse::MessageHeld { id } => describe_message_misuse(key!("misuse-message-held"), *id),
-        Misuse::MessageNotHeld { id } => {
-            describe_message_misuse(key!("misuse-message-not-held"), *id)
+        ActionError::BadGroups => message!("action-error-bad-groups"),
+        ActionError::TooLong { bytes, limit } => {
+            message!("action-error-too-long", bytes = bytes.to_string(), limit = limit.to_string())
         }
-        Misuse::MessageDoubled { id } => {
-            describe_message_misuse(key!("misuse-message-doubled"), *id)
+        ActionError::BadBatch { changes, limit } => {
+            message!(
+                "action-error-bad-batch",
+                changes = changes.to_string(),
+                limit = limit.to_string()
+            )
         }
-        Misuse::BadDelay { ms, limit } => {
-            message!("misuse-bad-delay", ms = ms.to_string(), limit = limit.to_string())
+        ActionError::BatchTooLong { bytes, limit } => {
+            message!(
+                "action-error-batch-too-long",
+                bytes = bytes.to_string(),
+                limit = limit.to_string()
+            )
         }
-        Misuse::BadWorkload { name, min, max } => message!(
-            "misuse-bad-workload",
+        ActionError::EmptyKey => message!("action-error-empty-key"),
+        ActionError::NoSuchLink { store } => {
+            store_message(key!("action-error-no-such-link"), *store)
+        }
+        ActionError::NoSuchMessage { id } => {
+            describe_message_error(key!("action-error-no-such-message"), *id)
+        }
+        ActionError::MessageHeld { id } => {
+            describe_message_error(key!("action-error-message-held"), *id)
+        }
+        ActionError::MessageNotHeld { id } => {
+            describe_message_error(key!("action-error-message-not-held"), *id)
+        }
+        ActionError::MessageDoubled { id } => {
+            describe_message_error(key!("action-error-message-doubled"), *id)
+        }
+        ActionError::BadDelay { ms, limit } => {
+            message!("action-error-bad-delay", ms = ms.to_string(), limit = limit.to_string())
+        }
+        ActionError::BadWorkload { name, min, max } => message!(
+            "action-error-bad-workload",
             name = name.clone(),
             min = min.to_string(),
             max = max.to_string()
         ),
-        Misuse::Setting(error) => describe_setting_error(error),
-        Misuse::FixedMembership => message!("misuse-fixed-membership"),
-        Misuse::NamesNewIds => message!("misuse-names-new-ids"),
-        Misuse::BadVoters => message!("misuse-bad-voters"),
-        Misuse::UnderLease { name } => {
-            message!("misuse-under-lease", setting = name.clone())
+        ActionError::Setting(error) => describe_setting_error(error),
+        ActionError::FixedMembership => message!("action-error-fixed-membership"),
+        ActionError::NamesNewIds => message!("action-error-names-new-ids"),
+        ActionError::BadVoters => message!("action-error-bad-voters"),
+        ActionError::UnderLease { name } => {
+            message!("action-error-under-lease", setting = name.clone())
         }
-        Misuse::NotLive { name } => message!("misuse-not-live", setting = name.clone()),
+        ActionError::NotLive { name } => message!("action-error-not-live", setting = name.clone()),
     }
 }
 
-fn describe_message_misuse(key: Key, id: OutputId) -> Message {
+fn describe_message_error(key: Key, id: OutputId) -> Message {
     message!(key, message = id.to_string())
 }
 

@@ -11,7 +11,7 @@ use std::{
 use cluster::{Conductor, HostEffect, MemoryHost, Next, Report, Round, StoreRequest, report_late};
 use frames::{
     FactFrame, MAX_FRAME_ARRIVALS, MessageFrame, Pace, PendingIo,
-    action::{Action, ActionOutcome, Misuse},
+    action::{Action, ActionError, ActionOutcome},
 };
 use gloo_timers::callback::Timeout;
 use mutants::RULE_REGISTRIES;
@@ -246,7 +246,7 @@ impl Live {
         PAGE.send(&FromConductor::Acted { id, result });
     }
 
-    pub(super) fn execute_action(&mut self, action: Action) -> Result<ActionOutcome, Misuse> {
+    pub(super) fn execute_action(&mut self, action: Action) -> Result<ActionOutcome, ActionError> {
         let result =
             RULE_REGISTRIES.check_action(&action).and_then(|()| self.conductor.act(action));
         // Count the action as activity, because its effects may be delayed.

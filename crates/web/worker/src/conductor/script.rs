@@ -133,8 +133,8 @@ impl Live {
     /// Executes the actions of one step, and ends the script if the cluster rejects one.
     fn execute_script_actions(&mut self, actions: Vec<Action>, error_prefix: &str) {
         for action in actions {
-            if let Err(misuse) = self.execute_action(action) {
-                self.end_script(Err(ScriptFailure::Line(format!("{error_prefix}{misuse}"))));
+            if let Err(error) = self.execute_action(action) {
+                self.end_script(Err(ScriptFailure::Line(format!("{error_prefix}{error}"))));
                 break;
             }
         }

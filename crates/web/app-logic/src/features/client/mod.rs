@@ -8,7 +8,7 @@ mod view;
 
 use bytes::Bytes;
 use frames::{
-    action::{Action, Misuse},
+    action::{Action, ActionError},
     workload::Workload,
 };
 use i18n::{Key, key};
@@ -132,7 +132,7 @@ pub struct ClientForm {
     /// The replica that serves gets and scans. With `None`, they are sent like writes.
     pub replica: Option<(StoreId, Consistency)>,
     /// Why the last command was rejected.
-    pub error: Option<Misuse>,
+    pub error: Option<ActionError>,
     /// Whether the form is to take the focus once it is rendered.
     pub wants_focus: bool,
     /// The values in the workload dialog.

@@ -1,6 +1,6 @@
 //! Handles input in the form that sends client requests.
 
-use frames::{action::Misuse, workload::WORKLOAD_PARAMETERS};
+use frames::{action::ActionError, workload::WORKLOAD_PARAMETERS};
 
 use crate::{
     features::{
@@ -25,7 +25,7 @@ pub enum ClientMsg {
     /// Sets the workload parameter with this index in [`WORKLOAD_PARAMETERS`].
     EditWorkload(usize, String),
     /// The cluster has rejected the request.
-    Rejected(Misuse),
+    Rejected(ActionError),
     /// A store may have left the cluster.
     StoresChanged,
 }
@@ -55,7 +55,7 @@ impl ClientForm {
                 requests.close_overlay();
                 requests.push(Request::Send(self.action(kind), Purpose::Submit));
             }
-            ClientMsg::Rejected(misuse) => self.error = Some(misuse),
+            ClientMsg::Rejected(error) => self.error = Some(error),
             ClientMsg::StoresChanged => {
                 let cluster = context.session.cluster();
                 self.via.take_if(|store| cluster.store(*store).is_none());

@@ -2,7 +2,7 @@
 
 use frames::{
     Frame,
-    action::{Action, Misuse},
+    action::{Action, ActionError},
 };
 use protocol::{Goal, ReplayError, RequestId, Run, ScriptFailure, lesson::ToLesson};
 use serde_json::{Value, json};
@@ -29,7 +29,7 @@ pub enum HostMsg {
     /// The lesson worker has turned the script line of a request into actions.
     Parsed(RequestId, Result<Vec<Action>, ScriptFailure>),
     /// The cluster has performed or rejected one action of a request.
-    Acted(RequestId, Result<(), Misuse>),
+    Acted(RequestId, Result<(), ActionError>),
     /// The replay worker has encoded the run for a link.
     Encoded(RequestId, Result<Vec<u8>, ReplayError>),
     /// Reports that the cluster has become ready, if it has.
@@ -73,9 +73,9 @@ impl Host {
             // the last.
             HostMsg::Acted(id, Ok(())) if session.queries.is_pending(&Purpose::HostAct(id)) => {}
             HostMsg::Acted(id, Ok(())) => requests.push(success(id)),
-            HostMsg::Acted(id, Err(misuse)) => {
+            HostMsg::Acted(id, Err(error)) => {
                 requests.push(Request::Discard(Purpose::HostAct(id)));
-                requests.push(Effect::RejectHostRequest(id, PageNotice::Misuse(misuse)));
+                requests.push(Effect::RejectHostRequest(id, PageNotice::Action(error)));
             }
             HostMsg::Encoded(id, result) => {
                 requests.push(match result.map(|run| encode_link(&run)) {
@@ -277,7 +277,7 @@ mod tests {
     }
 
     /// What the host page is sent if it asks to crash two stores, and the crashes have `results`.
-    fn responses_to_crashes(results: [Result<ActionOutcome, Misuse>; 2]) -> Vec<Effect> {
+    fn responses_to_crashes(results: [Result<ActionOutcome, ActionError>; 2]) -> Vec<Effect> {
         let mut model = embed();
         let crashes = [1, 2].map(|n| Action::Crash { store: StoreId::new(n) });
         let ids = sent(&dispatch(&mut model, HostMsg::Parsed(7, Ok(crashes.into()))))
@@ -301,13 +301,13 @@ mod tests {
 
     #[test]
     fn request_with_several_actions_gets_one_response() {
-        let misuse = Misuse::NotRunning { store: StoreId::new(1) };
+        let error = ActionError::NotRunning { store: StoreId::new(1) };
         let done = || Ok(ActionOutcome::Done);
-        let failed = || Err(misuse.clone());
+        let failed = || Err(error.clone());
         let success = [Effect::PostToHost(host::response(7, Value::Null))];
         assert_eq!(responses_to_crashes([done(), done()]), success);
 
-        let rejection = [Effect::RejectHostRequest(7, PageNotice::Misuse(misuse.clone()))];
+        let rejection = [Effect::RejectHostRequest(7, PageNotice::Action(error.clone()))];
         for results in [[failed(), done()], [done(), failed()], [failed(), failed()]] {
             assert_eq!(responses_to_crashes(results), rejection);
         }

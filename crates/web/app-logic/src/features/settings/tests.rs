@@ -2,7 +2,7 @@
 
 use frames::{
     Frame,
-    action::{Action, ActionOutcome, Misuse},
+    action::{Action, ActionError, ActionOutcome},
 };
 use protocol::{DiskKind, FromConductor, ToConductor};
 use types::settings::Settings;
@@ -98,7 +98,7 @@ fn form_shows_effective_value() {
         panic!("expected an action, got {message:?}")
     };
     let name = "loss_permille".to_owned();
-    let result = Err(Misuse::NotLive { name });
+    let result = Err(ActionError::NotLive { name });
     receive(&mut model, FromConductor::Acted { id, result });
     assert_eq!((shown(&model), model.session.notices.len()), ("0".to_owned(), 1));
     // The setting was accepted, so the field shows the cluster's value again.

@@ -56,9 +56,9 @@ pub(super) fn Form() -> Html {
             } else if has_options && !is_challenge {
                 <p class="muted">{ t.t(key!("client-options-active")) }</p>
             }
-            if let Some(misuse) = &*error {
+            if let Some(error) = &*error {
                 <p class="client__error" role="alert" data-testid="client-error">
-                    { t.translate(&variants::describe_misuse(misuse)) }
+                    { t.translate(&variants::describe_action_error(error)) }
                 </p>
             }
         </form>

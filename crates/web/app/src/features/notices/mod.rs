@@ -44,7 +44,7 @@ pub fn Notices() -> Html {
 
     let notices = notices.iter().map(|ShownNotice { number, what }| {
         let kind: &'static str = what.into();
-        let test_id = if matches!(what, PageNotice::Misuse(_)) { "misuse" } else { "notice" };
+        let test_id = if matches!(what, PageNotice::Action(_)) { "action-error" } else { "notice" };
         html! {
             <Notice key={*number} icon="warn" {test_id} {kind} role="alert"
                 onclose={dispatch.on(Msg::DismissNotice(*number))}>
