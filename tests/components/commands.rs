@@ -137,8 +137,8 @@ fn isolation_action(id: StoreId) -> Action {
 }
 
 fn block_outgoing_action(id: StoreId) -> Action {
-    let ways = other_stores(id).map(|to| (id, to)).collect();
-    Action::Block { ways }
+    let links = other_stores(id).map(|to| (id, to)).collect();
+    Action::Block { links }
 }
 
 #[wasm_bindgen_test]
@@ -241,8 +241,8 @@ async fn outgoing_or_incoming_messages_can_be_dropped() {
         assert_eq!(run_global_command(&mut page, "heal", input).await, [Action::Heal]);
 
         let sent = run_store_command(&mut page, leader, "deafen", input).await;
-        let ways = other_stores(leader).map(|from| (from, leader)).collect();
-        assert_eq!(sent, [Action::Block { ways }], "{input:?}");
+        let links = other_stores(leader).map(|from| (from, leader)).collect();
+        assert_eq!(sent, [Action::Block { links }], "{input:?}");
     }
 }
 

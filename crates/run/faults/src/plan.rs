@@ -113,8 +113,8 @@ const fn pause(store: StoreId) -> Reversible {
     [Action::Pause { store }, Action::Resume { store }]
 }
 
-fn block(ways: Vec<(StoreId, StoreId)>) -> Reversible {
-    [ways, Vec::new()].map(|ways| Action::Block { ways })
+fn block(links: Vec<(StoreId, StoreId)>) -> Reversible {
+    [links, Vec::new()].map(|links| Action::Block { links })
 }
 
 fn set(name: &str, values: [u64; 2]) -> Reversible {
@@ -307,16 +307,16 @@ impl Planner<'_> {
             1 => (false, true),
             _ => (true, true),
         };
-        let mut ways = Vec::new();
+        let mut links = Vec::new();
         for store in (1..=self.settings.stores).map(StoreId::new) {
             if to_scheduler {
-                ways.push((store, scheduler));
+                links.push((store, scheduler));
             }
             if from_scheduler {
-                ways.push((scheduler, store));
+                links.push((scheduler, store));
             }
         }
-        ways
+        links
     }
 
     /// Raises the maximum latency in the setting `name` above its `initial` value.
@@ -405,7 +405,7 @@ mod tests {
             let cut = last(|action| matches!(action, Action::Partition { .. } | Action::Heal));
             assert!(!matches!(cut, Some(Action::Partition { .. })), "{cut:?}");
             let block = last(|action| matches!(action, Action::Block { .. }));
-            let is_open = block.is_none_or(|block| block == Action::Block { ways: Vec::new() });
+            let is_open = block.is_none_or(|block| block == Action::Block { links: Vec::new() });
             assert!(is_open, "a link is still blocked");
         }
     }

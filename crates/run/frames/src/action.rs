@@ -49,7 +49,7 @@ pub enum Action {
     /// empty list or [`Action::Heal`] unblocks all links.
     Block {
         /// The links to block, as (sender, receiver) pairs.
-        ways: Vec<(StoreId, StoreId)>,
+        links: Vec<(StoreId, StoreId)>,
     },
     /// Sends an admin command to a store. [`Frame::admin`](crate::Frame::admin) reports the
     /// outcome.

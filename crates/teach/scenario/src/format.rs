@@ -43,10 +43,11 @@ fn format_action(action: &Action, frame: &Frame) -> Option<String> {
             format!("{}{}", format_command(command)?, via.unwrap_or_default())
         }
         Action::Set { name, value } => format!("set {name} = {value}"),
-        Action::Block { ways } if ways.is_empty() => "unblock".to_owned(),
-        Action::Block { ways } => {
-            let ways: Vec<String> = ways.iter().map(|&(from, to)| format_link(from, to)).collect();
-            format!("block {}", ways.join(", "))
+        Action::Block { links } if links.is_empty() => "unblock".to_owned(),
+        Action::Block { links } => {
+            let links: Vec<String> =
+                links.iter().map(|&(from, to)| format_link(from, to)).collect();
+            format!("block {}", links.join(", "))
         }
         Action::Admin { store, request } => format_admin(request, *store, &frame.region)?,
         Action::Operator { request } => format_operator(request)?,

@@ -346,9 +346,9 @@ fn handling_a_message_does_not_hide_the_commit() {
 fn region_bar_and_caption_agree_on_the_quorum() {
     let mut run = Run::new(Settings::default());
     let stores = || (1..=5).map(StoreId::new);
-    let ways =
+    let links =
         stores().flat_map(|from| stores().filter(move |to| *to != from).map(move |to| (from, to)));
-    assert_phases(&run.watch(Action::Block { ways: ways.collect() }), &["No quorum"]);
+    assert_phases(&run.watch(Action::Block { links: links.collect() }), &["No quorum"]);
     let frame = run.frame();
     assert_eq!(RegionStatus::of(&frame, &frame.regions[0]), RegionStatus::NoQuorum);
 }
@@ -360,7 +360,7 @@ fn sides_and_caption_agree_on_the_quorum() {
     let clogged = LinkPlan { clogged: true, ..LinkPlan::from_settings(&Settings::default()) };
     for fault in [
         Action::FillDisk { store: s3, full: true },
-        Action::Block { ways: vec![(s3, S2)] },
+        Action::Block { links: vec![(s3, S2)] },
         Action::Link { from: S2, to: s3, plan: Some(clogged) },
         Action::Pause { store: s3 },
     ] {

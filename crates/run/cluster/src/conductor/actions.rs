@@ -67,7 +67,7 @@ impl Conductor {
                     self.projection.forget_repairs();
                 }
             }
-            Action::Block { ways } => self.network.set_blocked_links(ways),
+            Action::Block { links } => self.network.set_blocked_links(links),
             Action::Rule { store, name } => {
                 let due = ceil_ms(self.now);
                 self.slot_mut(store).rules = name;
@@ -133,8 +133,8 @@ impl Conductor {
             Action::Workload(Some(workload)) => check_workload(*workload)?,
             Action::Operator { request } => self.check_operator_request(request)?,
             Action::ForgetRoutes => self.check_scheduler_exists()?,
-            Action::Block { ways } => {
-                for &(from, to) in ways {
+            Action::Block { links } => {
+                for &(from, to) in links {
                     self.require_slot(from)?;
                     self.require_slot(to)?;
                 }

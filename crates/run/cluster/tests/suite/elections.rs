@@ -172,8 +172,8 @@ fn partition_drops_in_flight_message() {
 fn leader_that_cannot_send_is_replaced() {
     let (mut sim, leader) = cluster_with_leader(5);
     let others = store_ids(&sim).into_iter().filter(|other| *other != leader);
-    let ways = others.map(|other| (leader, other)).collect();
-    act(&mut sim, Action::Block { ways });
+    let links = others.map(|other| (leader, other)).collect();
+    act(&mut sim, Action::Block { links });
     wait_for_leader(&mut sim, &[leader]);
     sim.reload();
     assert_eq!(
@@ -191,8 +191,8 @@ fn leader_that_cannot_send_is_replaced() {
 #[test]
 fn blocking_link_to_unknown_store_is_rejected() {
     let (mut sim, leader) = cluster_with_leader(6);
-    let ways = vec![(leader, store(99))];
-    let refused = sim.act(Action::Block { ways });
+    let links = vec![(leader, store(99))];
+    let refused = sim.act(Action::Block { links });
     assert_eq!(refused, Err(ActionError::NoSuchStore { store: store(99) }));
 }
 

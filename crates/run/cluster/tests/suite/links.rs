@@ -80,24 +80,24 @@ fn link_latency_applies_in_one_direction() {
         plan.latency_ms_max = 300;
     });
     set_link(&mut sim, leader, slow, own);
-    let mut ways = [0_u64; 3];
+    let mut longest_ms = [0_u64; 3];
     for _ in 0..200 {
         sim.run_ms(5);
         let now = sim.conductor().now();
         for message in frame(&mut sim).messages {
             let new = now.since(message.sent) < 5_000;
             let took = message.due.since(message.sent) / 1_000;
-            for (way, longest) in
-                [(leader, slow), (leader, usual), (slow, leader)].iter().zip(&mut ways)
+            for (link, longest) in
+                [(leader, slow), (leader, usual), (slow, leader)].iter().zip(&mut longest_ms)
             {
-                if new && *way == (message.from, message.to) {
+                if new && *link == (message.from, message.to) {
                     *longest = took.max(*longest);
                 }
             }
         }
     }
-    assert_eq!(ways[0], 300);
-    assert!(ways[1..].iter().all(|way| (10..=26).contains(way)), "{ways:?}");
+    assert_eq!(longest_ms[0], 300);
+    assert!(longest_ms[1..].iter().all(|ms| (10..=26).contains(ms)), "{longest_ms:?}");
     set_link(&mut sim, leader, slow, None);
     sim.run_ms(1_000);
     let late = messages_on_link(&mut sim, leader, slow);

@@ -16,8 +16,8 @@ type Change = (&'static str, fn(&mut Sim));
 const STATE_CHANGES: [Change; 9] = [
     ("settings", |sim| change_setting(sim, "latency_ms_max", 77)),
     ("network", |sim| {
-        let ways = vec![(store(1), store(2))];
-        act(sim, Action::Block { ways });
+        let links = vec![(store(1), store(2))];
+        act(sim, Action::Block { links });
     }),
     ("stores", |sim| {
         act(sim, Action::Pause { store: store(2) });

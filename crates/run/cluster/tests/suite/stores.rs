@@ -130,8 +130,8 @@ fn partition_groups_track_added_and_removed_stores() {
     let (mut sim, _) = cluster_with_leader(2);
     let groups = vec![vec![store(1), store(2), store(3), store(4)], vec![store(5)]];
     act(&mut sim, Action::Partition { groups });
-    let ways = vec![(store(5), store(1)), (store(2), store(3))];
-    act(&mut sim, Action::Block { ways });
+    let links = vec![(store(5), store(1)), (store(2), store(3))];
+    act(&mut sim, Action::Block { links });
     let added = add_store(&mut sim);
     assert_eq!(frame(&mut sim).cut[0].last(), Some(&added));
     act(&mut sim, Action::RemoveStore { store: store(5) });

@@ -27,7 +27,7 @@ const FAULTS: [fn(&mut Sim, StoreId); 5] = [
     crash,
     |sim, store| act(sim, Action::Pause { store }),
     |sim, store| isolate(sim, &[store]),
-    |sim, store| act(sim, Action::Block { ways: vec![(store, S1)] }),
+    |sim, store| act(sim, Action::Block { links: vec![(store, S1)] }),
     fill_disk,
 ];
 
@@ -193,7 +193,7 @@ fn leader_with_full_disk_does_not_count_itself() {
 #[test]
 fn leader_with_full_disk_hands_over_although_it_cannot_commit() {
     let mut sim = cluster(&[("stores", "3"), ("preset", "etcd")]);
-    act(&mut sim, Action::Block { ways: vec![(S1, store(3))] });
+    act(&mut sim, Action::Block { links: vec![(S1, store(3))] });
     fill_disk(&mut sim, S1);
     write(&mut sim, "a", "1");
 }

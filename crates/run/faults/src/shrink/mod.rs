@@ -329,7 +329,7 @@ fn uses_only_stores(step: &Step, stores: u64) -> bool {
         Some(ScriptStep::CrashAt { store, .. }) => exists(store),
         Some(ScriptStep::Act(action)) => match action {
             Action::Partition { groups } => groups.iter().flatten().all(exists),
-            Action::Block { ways } => ways.iter().all(|(from, to)| exists(from) && exists(to)),
+            Action::Block { links } => links.iter().all(|(from, to)| exists(from) && exists(to)),
             Action::Submit { via, .. } => via.as_ref().is_none_or(exists),
             // Other actions are safe to keep, because the cluster rejects them if their store does
             // not exist.

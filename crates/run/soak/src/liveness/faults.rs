@@ -71,12 +71,12 @@ impl Faults {
             Some(StoreFault::Paused) => Action::Pause { store },
             Some(StoreFault::FullDisk) => Action::FillDisk { store, full: true },
             _ => {
-                let mut ways = Vec::new();
+                let mut links = Vec::new();
                 for &from in all {
                     let blocked = all.iter().filter(|to| self.is_blocked(from, **to));
-                    ways.extend(blocked.map(|to| (from, *to)));
+                    links.extend(blocked.map(|to| (from, *to)));
                 }
-                Action::Block { ways }
+                Action::Block { links }
             }
         }
     }

@@ -40,22 +40,22 @@ impl SoakRun {
                 Action::Start { store: leader.store }
             }
             LeaderFault::CutLink => {
-                let ways = vec![(leader.store, follower.store), (follower.store, leader.store)];
-                self.act(Action::Block { ways });
-                Action::Block { ways: Vec::new() }
+                let links = vec![(leader.store, follower.store), (follower.store, leader.store)];
+                self.act(Action::Block { links });
+                Action::Block { links: Vec::new() }
             }
             LeaderFault::BlockTransfer => {
                 let stores = self.store_ids().into_iter();
                 let others = stores.filter(|store| *store != follower.store);
-                let ways = if self.operator.rng.chance(500) {
+                let links = if self.operator.rng.chance(500) {
                     others.map(|other| (other, follower.store)).collect()
                 } else {
                     others.map(|other| (follower.store, other)).collect()
                 };
-                self.act(Action::Block { ways });
+                self.act(Action::Block { links });
                 let transfer = AdminCommand::TransferLeader { to: follower.id };
                 self.send_admin_command(leader.store, leader.region.id, transfer);
-                Action::Block { ways: Vec::new() }
+                Action::Block { links: Vec::new() }
             }
         };
         let longest_us = MAX_ELECTION_TIMEOUTS * self.election_timeout_us();

@@ -73,13 +73,13 @@ impl SoakRun {
                 }
             }
             LastingFault::CannotSend => {
-                let ways = self
+                let links = self
                     .plan
                     .core
                     .iter()
                     .flat_map(|to| others.iter().map(move |from| (*from, *to)))
                     .collect();
-                self.act(Action::Block { ways });
+                self.act(Action::Block { links });
                 for store in others {
                     self.act(Action::Start { store });
                 }
@@ -138,8 +138,8 @@ impl SoakRun {
         if survivors.len() < quorum {
             return Ok(());
         }
-        let ways = survivors[1..].iter().map(|behind| (leader, *behind)).collect();
-        self.act(Action::Block { ways });
+        let links = survivors[1..].iter().map(|behind| (leader, *behind)).collect();
+        self.act(Action::Block { links });
         self.submit_unique_put(region, Bytes::from_static(FINAL_WRITE_KEY));
         self.advance_to(self.now().plus(self.election_timeout_us() / 2))?;
         self.plan.core = survivors;

@@ -206,7 +206,7 @@ impl Verb {
 fn referenced_stores(action: &Action) -> Vec<StoreId> {
     match action {
         Action::Partition { groups } => groups.concat(),
-        Action::Block { ways } => ways.iter().flat_map(|(from, to)| [*from, *to]).collect(),
+        Action::Block { links } => links.iter().flat_map(|(from, to)| [*from, *to]).collect(),
         action => action.store().into_iter().collect(),
     }
 }

@@ -5,7 +5,7 @@ use types::{id::StoreId, link::LinkPlan};
 
 use crate::cluster::Cluster;
 
-pub use crate::text::format::Way;
+pub use crate::text::format::DirectedLink;
 
 /// Whether a partition or a blocked link drops the messages from `from` to `to`.
 pub(crate) fn is_cut(frame: &Frame, from: StoreId, to: StoreId) -> bool {
@@ -75,7 +75,7 @@ impl LinkChange {
 impl<'a> Cluster<'a> {
     /// Expands `links` into directed links, excluding those of the scheduler.
     #[must_use]
-    pub fn directed_links(self, links: Links) -> Vec<Way> {
+    pub fn directed_links(self, links: Links) -> Vec<DirectedLink> {
         match links {
             Links::One(from, to) => vec![(from, to)],
             Links::Both(one, other) => vec![(one, other), (other, one)],
@@ -88,33 +88,33 @@ impl<'a> Cluster<'a> {
         }
     }
 
-    /// The custom settings of the link `way`, or `None` if it uses the cluster settings.
+    /// The custom settings of `link`, or `None` if it uses the cluster settings.
     #[must_use]
-    pub fn link_override(self, way: Way) -> Option<LinkPlan> {
+    pub fn link_override(self, link: DirectedLink) -> Option<LinkPlan> {
         let pending = self.find_pending_action(|action| match action {
-            Action::Link { from, to, plan } => ((*from, *to) == way).then_some(*plan),
+            Action::Link { from, to, plan } => ((*from, *to) == link).then_some(*plan),
             _ => None,
         });
         let shown = || {
             self.frame
                 .iter()
                 .flat_map(|frame| &frame.links)
-                .find(|link| (link.from, link.to) == way)
-                .map(|link| link.plan)
+                .find(|custom| (custom.from, custom.to) == link)
+                .map(|custom| custom.plan)
         };
         let plan = pending.unwrap_or_else(shown);
         plan.filter(|plan| *plan != LinkPlan::from_settings(&self.settings()))
     }
 
-    fn effective_link_plan(self, way: Way) -> LinkPlan {
-        self.link_override(way).unwrap_or_else(|| LinkPlan::from_settings(&self.settings()))
+    fn effective_link_plan(self, link: DirectedLink) -> LinkPlan {
+        self.link_override(link).unwrap_or_else(|| LinkPlan::from_settings(&self.settings()))
     }
 
     /// Whether `change` is already in effect on all of `links`.
     #[must_use]
     pub fn is_link_change_applied(self, links: Links, change: LinkChange) -> bool {
-        self.directed_links(links).into_iter().all(|way| {
-            change.apply_to(self.effective_link_plan(way)) == self.effective_link_plan(way)
+        self.directed_links(links).into_iter().all(|link| {
+            change.apply_to(self.effective_link_plan(link)) == self.effective_link_plan(link)
         })
     }
 
@@ -128,29 +128,29 @@ impl<'a> Cluster<'a> {
     ) -> Vec<Action> {
         let default = LinkPlan::from_settings(&self.settings());
         let is_set = change.is_some_and(|change| self.is_link_change_applied(links, change));
-        let changed = |way: Way| {
-            let mut plan = self.effective_link_plan(way);
+        let changed = |link: DirectedLink| {
+            let mut plan = self.effective_link_plan(link);
             match change {
                 None => plan = default,
                 Some(change) if is_set => change.copy_property(&default, &mut plan),
                 Some(change) => plan = change.apply_to(plan),
             }
-            let (from, to) = way;
+            let (from, to) = link;
             let action = Action::Link { from, to, plan: (plan != default).then_some(plan) };
-            (plan != self.effective_link_plan(way)).then_some(action)
+            (plan != self.effective_link_plan(link)).then_some(action)
         };
-        let ways = self.directed_links(links);
-        let unblock = change.is_none().then(|| self.unblock_action(&ways)).flatten();
-        ways.into_iter().filter_map(changed).chain(unblock).collect()
+        let links = self.directed_links(links);
+        let unblock = change.is_none().then(|| self.unblock_action(&links)).flatten();
+        links.into_iter().filter_map(changed).chain(unblock).collect()
     }
 
     /// Returns the action that unblocks `links` in both directions, or `None` if none is blocked or
     /// the action is not allowed.
-    fn unblock_action(self, links: &[Way]) -> Option<Action> {
-        let mut ways = self.blocked_links().to_vec();
-        ways.retain(|&(from, to)| !links.contains(&(from, to)) && !links.contains(&(to, from)));
-        let is_changed = ways.len() < self.blocked_links().len();
-        (is_changed && self.may_partition).then_some(Action::Block { ways })
+    fn unblock_action(self, links: &[DirectedLink]) -> Option<Action> {
+        let mut blocked = self.blocked_links().to_vec();
+        blocked.retain(|&(from, to)| !links.contains(&(from, to)) && !links.contains(&(to, from)));
+        let is_changed = blocked.len() < self.blocked_links().len();
+        (is_changed && self.may_partition).then_some(Action::Block { links: blocked })
     }
 
     /// The groups of the network partition. There are fewer than two if there is no partition.
@@ -175,7 +175,7 @@ impl<'a> Cluster<'a> {
     #[must_use]
     pub fn blocked_links(self) -> &'a [(StoreId, StoreId)] {
         let pending = self.find_pending_action(|action| match action {
-            Action::Block { ways } => Some(ways.as_slice()),
+            Action::Block { links } => Some(links.as_slice()),
             Action::Heal => Some(&[]),
             _ => None,
         });
@@ -188,7 +188,7 @@ impl<'a> Cluster<'a> {
     pub fn is_scheduler_isolated(self) -> bool {
         let blocked = self.blocked_links();
         self.scheduler_status().is_some()
-            && self.scheduler_links().all(|way| blocked.contains(&way))
+            && self.scheduler_links().all(|link| blocked.contains(&link))
     }
 
     pub(crate) fn scheduler_links(self) -> impl Iterator<Item = (StoreId, StoreId)> {

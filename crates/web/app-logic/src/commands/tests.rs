@@ -122,13 +122,13 @@ fn drop_outgoing_and_incoming_add_blocked_links() {
     let mut model = open_page(frame);
     let s3 = StoreId::new(3);
     let mute = commands::DROP_OUTGOING.on(S1).availability(&model).expect("command is available");
-    let ways = vec![(S1, S2), (S1, s3), (S2, S1)];
-    assert_eq!(dispatch_actions(&mut model, mute), [Action::Block { ways }]);
+    let links = vec![(S1, S2), (S1, s3), (S2, S1)];
+    assert_eq!(dispatch_actions(&mut model, mute), [Action::Block { links }]);
     let deafen = commands::DROP_INCOMING.on(s3).availability(&model).expect("command is available");
     // The second command must preserve the links blocked by the first, although no frame reflects
     // them yet.
-    let ways = vec![(S1, S2), (S1, s3), (S2, S1), (S2, s3)];
-    assert_eq!(dispatch_actions(&mut model, deafen), [Action::Block { ways }]);
+    let links = vec![(S1, S2), (S1, s3), (S2, S1), (S2, s3)];
+    assert_eq!(dispatch_actions(&mut model, deafen), [Action::Block { links }]);
     assert_eq!(commands::HEAL.command().availability(&model), Ok(Msg::Stage(StageMsg::Heal)));
     assert_eq!(dispatch_actions(&mut model, Msg::Stage(StageMsg::Heal)), [Action::Heal]);
 }
@@ -141,13 +141,13 @@ fn one_way_partition_blocks_sends_from_selected_stores() {
     for store in [s4, s5] {
         model.update(Event::Msg(Msg::Inspector(InspectorMsg::Select(Some(store)))), 0.0);
     }
-    let ways: Vec<_> = [s4, s5]
+    let links: Vec<_> = [s4, s5]
         .into_iter()
         .flat_map(|from| (1..=3).map(move |to| (from, StoreId::new(to))))
         .collect();
     assert_eq!(
         dispatch_actions(&mut model, Msg::Stage(StageMsg::Partition { one_way: true })),
-        [Action::Block { ways }]
+        [Action::Block { links }]
     );
     assert_eq!(model.stage.partition.tool, Tool::Select);
 }
@@ -160,20 +160,20 @@ fn isolating_scheduler_keeps_other_blocked_links() {
     let cut =
         commands::ISOLATE_SCHEDULER.command().availability(&model).expect("command is available");
     let done = dispatch_actions(&mut model, cut);
-    let [Action::Block { ways }] = done.as_slice() else {
+    let [Action::Block { links }] = done.as_slice() else {
         panic!("expected one block action, got {done:?}")
     };
-    let between = |a: StoreId, b: StoreId| ways.contains(&(a, b)) && ways.contains(&(b, a));
+    let between = |a: StoreId, b: StoreId| links.contains(&(a, b)) && links.contains(&(b, a));
     let all = model.cluster().stores();
     assert!(all.iter().all(|store| between(*store, StoreId::SCHEDULER)));
-    assert!(ways.contains(&(S1, S2)) && ways.len() == 2 * all.len() + 1);
-    frame.blocked.clone_from(ways);
+    assert!(links.contains(&(S1, S2)) && links.len() == 2 * all.len() + 1);
+    frame.blocked.clone_from(links);
     let mut model = open_page(frame.clone());
     assert!(model.cluster().is_scheduler_isolated());
     let join =
         commands::ISOLATE_SCHEDULER.command().availability(&model).expect("command is available");
-    let ways = vec![(S1, S2)];
-    assert_eq!(dispatch_actions(&mut model, join), [Action::Block { ways }]);
+    let links = vec![(S1, S2)];
+    assert_eq!(dispatch_actions(&mut model, join), [Action::Block { links }]);
     frame.scheduler = None;
     let gone = commands::ISOLATE_SCHEDULER.command().availability(&open_page(frame));
     assert_eq!(gone, Err(DisabledReason::NoScheduler));

@@ -113,7 +113,7 @@ pub fn truncated_bounds(region: &Region) -> (String, String) {
 }
 
 /// A directed link: sender and receiver.
-pub type Way = (StoreId, StoreId);
+pub type DirectedLink = (StoreId, StoreId);
 
 #[cfg(test)]
 mod tests {

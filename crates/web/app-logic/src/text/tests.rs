@@ -210,14 +210,14 @@ fn no_text_has_exclamation_mark() {
 
 #[test]
 fn blocked_scheduler_links_get_summary_text() {
-    let way = |from, to| (StoreId::new(from), StoreId::new(to));
-    let scheduler = [way(0, 1), way(1, 0)];
+    let link = |from, to| (StoreId::new(from), StoreId::new(to));
+    let scheduler = [link(0, 1), link(1, 0)];
     let format =
         |blocked: &[_], unblocked: &[_]| variants::describe_link_change(blocked, unblocked).key;
     assert_eq!(format(&scheduler, &[]), "done-cut-scheduler");
     assert_eq!(format(&[], &scheduler), "done-join-scheduler");
-    assert_eq!(format(&[way(1, 2)], &[]), "done-block");
-    assert_eq!(format(&[], &[way(1, 2), way(0, 1)]), "done-unblock");
+    assert_eq!(format(&[link(1, 2)], &[]), "done-block");
+    assert_eq!(format(&[], &[link(1, 2), link(0, 1)]), "done-unblock");
 }
 
 #[test]

@@ -20,7 +20,9 @@ use types::{
 
 use crate::text::{
     Arg, Message, admin,
-    format::{Way, column_family_prefix, display_bounds, display_bytes, display_key, join_stores},
+    format::{
+        DirectedLink, column_family_prefix, display_bounds, display_bytes, display_key, join_stores,
+    },
     injected_bugs, settings,
 };
 
@@ -473,7 +475,7 @@ pub fn describe_action(action: &Action) -> Message {
             message!("done-submit", command = command_text(command))
         }
         Action::Set { name, value } => settings::describe_change(name, *value),
-        Action::Block { ways: blocked } => describe_link_change(blocked, &[]),
+        Action::Block { links } => describe_link_change(links, &[]),
         Action::Admin { store, request } => admin::describe_admin_command(&request.command, *store),
         Action::Link { from, to, plan } => message!(
             match plan {
@@ -481,7 +483,7 @@ pub fn describe_action(action: &Action) -> Message {
                 Some(plan) if plan.clogged => key!("done-link-clogged"),
                 Some(_) => key!("done-link"),
             },
-            way = format!("{from} → {to}")
+            link = format!("{from} → {to}")
         ),
         Action::Message { id, action, .. } => describe_message_action(*action, *id),
         Action::Resume { store } => store_message(key!("done-resume"), *store),
@@ -524,19 +526,19 @@ const fn planned_crash_key(moment: Option<CrashMoment>) -> Key {
 
 /// Describes a change to the set of blocked links.
 #[must_use]
-pub fn describe_link_change(blocked: &[Way], unblocked: &[Way]) -> Message {
-    let are_scheduler_links = |ways: &[Way]| {
-        let has_scheduler = |(from, to): &Way| [*from, *to].contains(&StoreId::SCHEDULER);
-        !ways.is_empty() && ways.iter().all(has_scheduler)
+pub fn describe_link_change(blocked: &[DirectedLink], unblocked: &[DirectedLink]) -> Message {
+    let are_scheduler_links = |links: &[DirectedLink]| {
+        let has_scheduler = |(from, to): &DirectedLink| [*from, *to].contains(&StoreId::SCHEDULER);
+        !links.is_empty() && links.iter().all(has_scheduler)
     };
     match blocked {
         [] if are_scheduler_links(unblocked) => message!("done-join-scheduler"),
         blocked if are_scheduler_links(blocked) => message!("done-cut-scheduler"),
         [] => message!("done-unblock"),
         blocked => {
-            let ways: Vec<String> =
+            let links: Vec<String> =
                 blocked.iter().map(|(from, to)| format!("{from} → {to}")).collect();
-            message!("done-block", ways = ways.join(", "))
+            message!("done-block", links = links.join(", "))
         }
     }
 }

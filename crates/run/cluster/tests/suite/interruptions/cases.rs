@@ -153,8 +153,8 @@ fn transfer_is_done_even_if_the_scheduler_misses_the_new_leader() {
     while frame(&mut run.sim).stores[1].role != Role::Candidate {
         run.wait(1);
     }
-    let ways = (1..=3).map(|id| (store(id), StoreId::SCHEDULER)).collect();
-    run.play([(Action::Block { ways }, 500), (crash(2), 12_000)]);
+    let links = (1..=3).map(|id| (store(id), StoreId::SCHEDULER)).collect();
+    run.play([(Action::Block { links }, 500), (crash(2), 12_000)]);
     assert_eq!(run.results(1), [Done]);
 }
 

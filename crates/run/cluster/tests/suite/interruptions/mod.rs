@@ -389,8 +389,8 @@ fn check_pair(
         Interruption::Request(action) => run.act(action),
         Interruption::Crash(id) => crash(&mut run.sim, id),
         Interruption::Isolate(SCHEDULER) => {
-            let ways = (1..=5).map(store).flat_map(|id| [(id, SCHEDULER), (SCHEDULER, id)]);
-            run.act(Action::Block { ways: ways.collect() });
+            let links = (1..=5).map(store).flat_map(|id| [(id, SCHEDULER), (SCHEDULER, id)]);
+            run.act(Action::Block { links: links.collect() });
         }
         Interruption::Isolate(id) => isolate(&mut run.sim, &[id]),
         Interruption::FillDisk(store) => run.act(Action::FillDisk { store, full: true }),

@@ -88,8 +88,8 @@ fn random_fault(frame: &Frame, rng: &mut Rng) -> Vec<Action> {
             let (near, far) = all().partition(|_| rng.chance(500));
             vec![Action::Partition { groups: vec![near, far] }]
         }
-        5 => vec![Action::Block { ways: others.map(|other| (store, other)).collect() }],
-        6 => vec![Action::Block { ways: others.map(|other| (other, store)).collect() }],
+        5 => vec![Action::Block { links: others.map(|other| (store, other)).collect() }],
+        6 => vec![Action::Block { links: others.map(|other| (other, store)).collect() }],
         7 => vec![Action::FillDisk { store, full: true }],
         8 => vec![Action::StallDisk { store }],
         9 => {

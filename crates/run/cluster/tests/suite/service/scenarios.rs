@@ -232,15 +232,15 @@ pub(crate) fn limit_leader_to_one_follower(seed: u64, overrides: &[(&str, &str)]
     let (b, c, d) = (others[0], others[1], others[2]);
     let open = [(a, b), (b, c), (b, d), (c, d)];
     let all = running_store_ids(&sim);
-    let mut ways = Vec::new();
+    let mut links = Vec::new();
     for &from in &all {
         for &to in &all {
             if from != to && !open.contains(&(from, to)) && !open.contains(&(to, from)) {
-                ways.push((from, to));
+                links.push((from, to));
             }
         }
     }
-    act(&mut sim, Action::Block { ways });
+    act(&mut sim, Action::Block { links });
     write_until_acknowledged(&mut sim, "after", 10, TIMEOUT_MS)
 }
 

@@ -14,7 +14,7 @@ use super::{
     traffic::{ActorMessage, Fate, Flight, Glyph, Timer, Traffic, fraction},
 };
 use crate::cluster::{
-    links::Way,
+    links::DirectedLink,
     messages::{MessageKey, key},
 };
 
@@ -122,8 +122,8 @@ pub struct Motion {
     newest: Rc<Traffic>,
     dots: BTreeMap<MessageKey, Flight>,
     actor_messages: Vec<ActorMessage>,
-    flows: BTreeMap<Way, Flow>,
-    losses: BTreeMap<Way, Loss>,
+    flows: BTreeMap<DirectedLink, Flow>,
+    losses: BTreeMap<DirectedLink, Loss>,
     timers: BTreeMap<StoreId, DisplayedTimer>,
     is_reduced: bool,
 }
@@ -233,9 +233,9 @@ impl Motion {
     }
 
     fn add_loss(&mut self, flight: Flight, since_ms: f64, travels: bool) {
-        let way = (flight.message.from, flight.message.to);
-        if self.losses.get(&way).is_none_or(|loss| loss.flight != flight) {
-            self.losses.insert(way, Loss { flight, since_ms, travels });
+        let link = (flight.message.from, flight.message.to);
+        if self.losses.get(&link).is_none_or(|loss| loss.flight != flight) {
+            self.losses.insert(link, Loss { flight, since_ms, travels });
         }
     }
 

@@ -219,7 +219,7 @@ fn store_scene(page: &Page, frame: &Frame, store: &StoreFrame) -> StoreScene {
 fn link_scenes(page: &Page) -> Vec<LinkScene> {
     let default = LinkPlan::from_settings(&page.cluster().settings());
     let state =
-        |way| (page.cluster().blocked_links().contains(&way), page.cluster().link_override(way));
+        |link| (page.cluster().blocked_links().contains(&link), page.cluster().link_override(link));
     let stores = page.cluster().stores();
     let mut links = Vec::new();
     for &from in &stores {

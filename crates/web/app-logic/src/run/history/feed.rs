@@ -15,7 +15,7 @@ use types::{
     view::FactBody,
 };
 
-use crate::cluster::links::Way;
+use crate::cluster::links::DirectedLink;
 
 /// Maximum number of lines kept.
 pub const MAX_LINES: usize = 4_000;
@@ -183,9 +183,9 @@ pub enum What {
     /// The user blocked or unblocked links.
     Links {
         /// The links that are blocked now and were not before.
-        blocked: Vec<Way>,
+        blocked: Vec<DirectedLink>,
         /// The links that are no longer blocked.
-        unblocked: Vec<Way>,
+        unblocked: Vec<DirectedLink>,
     },
     /// The store's worker did not respond in time, and the cluster continued without it.
     Late(StoreId),
@@ -255,13 +255,13 @@ impl Feed {
     }
 
     /// Records a user action. `blocked` lists the links that were blocked before the action.
-    pub fn record_action(&mut self, at: VirtualTime, action: &Action, blocked: &[Way]) {
-        let only_in = |these: &[Way], others: &[Way]| {
-            these.iter().filter(|way| !others.contains(way)).copied().collect()
+    pub fn record_action(&mut self, at: VirtualTime, action: &Action, blocked: &[DirectedLink]) {
+        let only_in = |these: &[DirectedLink], others: &[DirectedLink]| {
+            these.iter().filter(|link| !others.contains(link)).copied().collect()
         };
         let what = match action {
-            Action::Block { ways } => {
-                What::Links { blocked: only_in(ways, blocked), unblocked: only_in(blocked, ways) }
+            Action::Block { links } => {
+                What::Links { blocked: only_in(links, blocked), unblocked: only_in(blocked, links) }
             }
             action => What::Action(action.clone()),
         };
@@ -539,12 +539,12 @@ mod tests {
 
     #[test]
     fn block_action_lists_only_changed_links() {
-        let way = |from, to| (StoreId::new(from), StoreId::new(to));
-        let before = [way(1, 2), way(3, 2)];
+        let link = |from, to| (StoreId::new(from), StoreId::new(to));
+        let before = [link(1, 2), link(3, 2)];
         let mut feed = Feed::default();
-        let ways = vec![way(1, 2), way(0, 1)];
-        feed.record_action(VirtualTime::new(1), &Action::Block { ways }, &before);
-        let (blocked, unblocked) = (vec![way(0, 1)], vec![way(3, 2)]);
+        let links = vec![link(1, 2), link(0, 1)];
+        feed.record_action(VirtualTime::new(1), &Action::Block { links }, &before);
+        let (blocked, unblocked) = (vec![link(0, 1)], vec![link(3, 2)]);
         assert_eq!(feed.lines[0].what, What::Links { blocked, unblocked });
     }
 }

@@ -42,8 +42,8 @@ impl History {
                 actions.next_if(|next| next.at <= frame.now)
             {
                 history.feed.record_action(*at, action, &blocked);
-                if let Action::Block { ways } = action {
-                    blocked.clone_from(ways);
+                if let Action::Block { links } = action {
+                    blocked.clone_from(links);
                 }
             }
             blocked.clone_from(&frame.blocked);

@@ -8,7 +8,7 @@ use crate::{
     Msg, Overlay,
     cluster::{
         Cluster,
-        links::{LinkChange, Links, Way},
+        links::{DirectedLink, LinkChange, Links},
     },
     commands::{Definition, DisabledReason, StoreCommand},
     features::stage::StageMsg,
@@ -53,20 +53,20 @@ pub static ONE_WAY_LINK: LinkCommand = LinkCommand {
     label: key!("link-one-way"),
     ..Definition::new(|page, links| {
         let cluster = page.cluster();
-        let lost: Vec<Way> = match links {
+        let lost: Vec<DirectedLink> = match links {
             Links::One(from, to) | Links::Both(from, to) => vec![(to, from)],
             Links::Of(store) => {
                 cluster.directed_links(links).into_iter().filter(|(_, to)| *to == store).collect()
             }
         };
-        let mut ways = cluster.blocked_links().to_vec();
-        let new = lost.into_iter().filter(|way| !cluster.blocked_links().contains(way));
-        ways.extend(new);
-        if ways.len() == cluster.blocked_links().len() {
+        let mut links = cluster.blocked_links().to_vec();
+        let new = lost.into_iter().filter(|link| !cluster.blocked_links().contains(link));
+        links.extend(new);
+        if links.len() == cluster.blocked_links().len() {
             return Err(DisabledReason::LinkUnchanged);
         }
-        ways.sort();
-        Ok(Msg::Act(Action::Block { ways }))
+        links.sort();
+        Ok(Msg::Act(Action::Block { links }))
     })
 };
 
@@ -151,10 +151,10 @@ mod tests {
     fn one_way_link_blocks_reverse_direction() {
         let mut model = open_page(frame(1_000));
         let one_way = Msg::Run(ONE_WAY_LINK.on(Links::One(S1, S2)));
-        let ways = vec![(S2, S1)];
-        assert_eq!(dispatch_actions(&mut model, one_way.clone()), [Action::Block { ways }]);
+        let links = vec![(S2, S1)];
+        assert_eq!(dispatch_actions(&mut model, one_way.clone()), [Action::Block { links }]);
         assert_eq!(dispatch_actions(&mut model, one_way), []);
         let default = Msg::Run(RESET_LINK.on(Links::One(S1, S2)));
-        assert_eq!(dispatch_actions(&mut model, default), [Action::Block { ways: vec![] }]);
+        assert_eq!(dispatch_actions(&mut model, default), [Action::Block { links: vec![] }]);
     }
 }

@@ -112,25 +112,25 @@ pub(crate) fn block_links_action(
     predicate: impl Fn(StoreId, StoreId) -> bool,
 ) -> Action {
     let stores = cluster.stores();
-    let mut ways = cluster.blocked_links().to_vec();
+    let mut links = cluster.blocked_links().to_vec();
     for &from in &stores {
         let others = stores.iter().filter(|to| **to != from && predicate(from, **to));
-        ways.extend(others.map(|to| (from, *to)));
+        links.extend(others.map(|to| (from, *to)));
     }
-    ways.sort();
-    ways.dedup();
-    Action::Block { ways }
+    links.sort();
+    links.dedup();
+    Action::Block { links }
 }
 
 /// Returns the action that blocks or unblocks every link of the scheduler. Links between stores
 /// are unaffected.
 fn toggle_scheduler_links_action(cluster: Cluster<'_>) -> Action {
-    let is_scheduler_link = |way: &(StoreId, StoreId)| way.0.min(way.1) == StoreId::SCHEDULER;
-    let mut ways = cluster.blocked_links().to_vec();
-    ways.retain(|way| !is_scheduler_link(way));
+    let is_scheduler_link = |link: &(StoreId, StoreId)| link.0.min(link.1) == StoreId::SCHEDULER;
+    let mut links = cluster.blocked_links().to_vec();
+    links.retain(|link| !is_scheduler_link(link));
     if !cluster.is_scheduler_isolated() {
-        ways.extend(cluster.scheduler_links());
+        links.extend(cluster.scheduler_links());
     }
-    ways.sort();
-    Action::Block { ways }
+    links.sort();
+    Action::Block { links }
 }
