@@ -7,7 +7,7 @@
 //!   caused by the command itself are final.
 //! * If no reply arrives by the deadline, the result is unknown. The client does not retry, because
 //!   the operation could take effect twice. A late reply still resolves it.
-//! * The client probes all stores for the leader ([`search`]) before using a store that has not
+//! * The client asks all stores for the leader ([`search`]) before using a store that has not
 //!   responded recently, and whenever its cached route keeps failing.
 //! * With sessions (`Settings::sessions`), operations are numbered and run one at a time. Like the
 //!   MIT 6.824 clerk, the client retries until it gets a reply, and the operation takes effect
@@ -54,7 +54,7 @@ use crate::{
 const BACKOFF_STEP_MS: u64 = 20;
 /// The maximum backoff between attempts, in milliseconds.
 const MAX_BACKOFF_MS: u64 = 200;
-/// The number of rejections after which the client stops following hints and probes for the leader.
+/// The number of rejections after which the client stops following hints and looks up the leader.
 const REJECTIONS_BEFORE_LEADER_SEARCH: u32 = 6;
 /// How long a multi-region scan keeps retrying each region after the first, in milliseconds. The
 /// value is TinyKV's request timeout.
@@ -327,10 +327,10 @@ impl Client {
         operation.region = cached.region.id;
         operation.epoch = cached.region.epoch;
         operation.region_end = cached.region.end.clone();
-        let needs_probe = !has_replied_recently(&self.last_reply_at, store, ctx)
+        let needs_lookup = !has_replied_recently(&self.last_reply_at, store, ctx)
             || operation.rejections
                 >= operation.rejections_at_search + REJECTIONS_BEFORE_LEADER_SEARCH;
-        if operation.frame.via.is_none() && needs_probe {
+        if operation.frame.via.is_none() && needs_lookup {
             self.start_leader_search(id, ctx);
             return;
         }
@@ -376,7 +376,7 @@ impl Client {
     pub(crate) fn on_reply(&mut self, from: StoreId, reply: Reply, ctx: &mut ClientContext<'_>) {
         self.last_reply_at.insert(from, ctx.now);
         let Some(id) = self.take_operation_for_request(reply.id) else {
-            self.on_probe_response(from, &reply, ctx);
+            self.on_lookup_response(from, &reply, ctx);
             return;
         };
         match reply.result {
@@ -569,7 +569,7 @@ impl Client {
     }
 
     /// Handles a key with no cached route by querying the scheduler and retrying after a delay.
-    /// Also probes the stores if there is no scheduler or half of the timeout has elapsed.
+    /// Also asks the stores if there is no scheduler or half of the timeout has elapsed.
     fn wait_for_route(&mut self, id: OperationId, ctx: &mut ClientContext<'_>) {
         let Some(operation) = self.operations.get(&id) else {
             return;

@@ -2,7 +2,7 @@
 //!
 //! A paused store or a partitioned leader accepts a command but never replies, and without a
 //! session the client cannot safely resend it elsewhere. If a store has not replied for an election
-//! timeout, which is long enough to elect another leader, the client therefore probes for the
+//! timeout, which is long enough to elect another leader, the client therefore looks up the
 //! leader first.
 //!
 //! The client asks every store for the leader of the key rather than of a cached region, because
@@ -27,10 +27,10 @@ use crate::{
     queue::{Event, after_ms},
 };
 
-/// The state of one leader search: the probes sent to all stores, and their responses.
+/// The state of one leader search: the lookups sent to all stores, and their responses.
 #[derive(Debug, Clone, Default, Serialize)]
 pub(super) struct LeaderSearch {
-    /// The unanswered probes.
+    /// The unanswered lookups.
     pending: SortedSet<RequestId>,
     /// The leader that each store reported, or `None` if it has no known leader.
     reported_leaders: SortedMap<StoreId, Option<StoreId>>,
@@ -132,7 +132,7 @@ impl Client {
     }
 
     /// Handles a store's response to a [lookup](types::store::RequestKind::LeaderLookup).
-    pub(super) fn on_probe_response(
+    pub(super) fn on_lookup_response(
         &mut self,
         from: StoreId,
         reply: &Reply,
@@ -141,7 +141,7 @@ impl Client {
         let leader = match &reply.result {
             Err(ReplyError::NotLeader { leader, .. }) => leader.map(|peer| peer.store),
             Err(ReplyError::EpochNotMatch { current }) => {
-                if let Some(id) = self.operation_for_probe(reply.id)
+                if let Some(id) = self.operation_for_lookup(reply.id)
                     && let Some(operation) = self.operations.get_mut(&id)
                     && let Some(region) = current.first()
                 {
@@ -155,10 +155,10 @@ impl Client {
         self.on_leader_reported(from, reply.id, leader, ctx);
     }
 
-    /// Whether `reply` answers a probe of `operation` with the news that its key's region has been
+    /// Whether `reply` answers a lookup of `operation` with the news that its key's region has been
     /// split or merged.
     pub(crate) fn is_rerouted_by(&self, operation: OperationId, reply: &Reply) -> bool {
-        if self.operation_for_probe(reply.id) == Some(operation)
+        if self.operation_for_lookup(reply.id) == Some(operation)
             && let Err(ReplyError::EpochNotMatch { current }) = &reply.result
             && let Some(cached) = self.routes.find(self.operations[&operation].command().key())
         {
@@ -168,11 +168,11 @@ impl Client {
         }
     }
 
-    /// Finds the operation that is waiting for the response to a probe.
-    fn operation_for_probe(&self, probe: RequestId) -> Option<OperationId> {
+    /// Finds the operation that is waiting for the response to a lookup.
+    fn operation_for_lookup(&self, lookup: RequestId) -> Option<OperationId> {
         self.operations
             .iter()
-            .find(|(_, operation)| operation.search.pending.contains(&probe))
+            .find(|(_, operation)| operation.search.pending.contains(&lookup))
             .map(|(id, _)| *id)
     }
 
@@ -181,17 +181,17 @@ impl Client {
     pub(super) fn on_leader_reported(
         &mut self,
         from: StoreId,
-        probe: RequestId,
+        lookup: RequestId,
         leader: Option<StoreId>,
         ctx: &mut ClientContext<'_>,
     ) {
-        let Some(id) = self.operation_for_probe(probe) else {
+        let Some(id) = self.operation_for_lookup(lookup) else {
             return;
         };
         let Some(operation) = self.operations.get_mut(&id).filter(|open| open.is_open()) else {
             return;
         };
-        operation.search.pending.remove(&probe);
+        operation.search.pending.remove(&lookup);
         operation.search.reported_leaders.insert(from, leader);
         let route = self.routes.find(operation.command().key());
         if !operation.search.is_decided(&self.routes, route) {

@@ -286,40 +286,40 @@ fn duplicate_reply_is_ignored() {
     assert_eq!(fixture.operation_state(id), state);
 }
 
-/// The leader's response to a probe.
-fn leader_probe_response() -> Result<CommandResult, ReplyError> {
+/// The leader's response to a lookup.
+fn leader_lookup_response() -> Result<CommandResult, ReplyError> {
     epoch_not_match(vec![region(1, "", "", 0)])
 }
 
 impl Fixture {
-    /// Returns the IDs of the probes that the client sends to the three stores.
-    fn take_probes(&mut self) -> [RequestId; 3] {
-        let mut probes = SortedMap::new();
+    /// Returns the IDs of the lookups that the client sends to the three stores.
+    fn take_lookups(&mut self) -> [RequestId; 3] {
+        let mut lookups = SortedMap::new();
         for _ in 0..3 {
-            let (store, probe) = self.next_request().expect("no probe");
-            assert!(!self.client.unanswered.contains_key(&probe), "not a probe");
-            probes.insert(store, probe);
+            let (store, lookup) = self.next_request().expect("no lookup");
+            assert!(!self.client.unanswered.contains_key(&lookup), "not a lookup");
+            lookups.insert(store, lookup);
         }
-        [1, 2, 3].map(|id| probes[&StoreId::new(id)])
+        [1, 2, 3].map(|id| lookups[&StoreId::new(id)])
     }
 }
 
 #[test]
-fn new_client_probes_before_first_command() {
+fn new_client_looks_up_leader_before_first_command() {
     let mut fixture = Fixture::new();
     fixture.client.last_reply_at.clear();
     let id = fixture.submit_put(None);
-    let [_, second, third] = fixture.take_probes();
+    let [_, second, third] = fixture.take_lookups();
     // Store 1 does not respond, but two of three responses are enough.
     let started_at = fixture.now;
     fixture.reply(StoreId::new(3), third, Err(not_leader(Some(2))));
-    fixture.reply(StoreId::new(2), second, leader_probe_response());
+    fixture.reply(StoreId::new(2), second, leader_lookup_response());
     let (store, request) = fixture.next_request().expect("no request");
     assert_eq!(store, StoreId::new(2));
     assert!(fixture.now.since(started_at) <= fixture.settings.latency_ms_max * 1_000);
     fixture.reply(store, request, Ok(CommandResult::Put));
     assert!(matches!(fixture.operation_state(id), OperationState::Done { .. }));
-    // The leader has just replied, so the client does not probe again.
+    // The leader has just replied, so the client does not search again.
     fixture.submit_put(None);
     let (store, request) = fixture.next_request().expect("no request");
     assert_eq!(store, StoreId::new(2));
@@ -327,16 +327,16 @@ fn new_client_probes_before_first_command() {
 }
 
 /// The scheduler's route arrives during a leader search, so the command is sent. The remaining
-/// probe responses must not send it a second time.
+/// lookup responses must not send it a second time.
 #[test]
-fn late_probe_response_does_not_resend_command() {
+fn late_lookup_response_does_not_resend_command() {
     let mut fixture = Fixture::new();
     fixture.settings.scheduler = true;
     fixture.client.routes = Routes::default();
     let id = fixture.submit_put(None);
-    // The scheduler is slow, so the client starts to probe.
-    let [first, second, _] = fixture.take_probes();
-    fixture.reply(StoreId::new(1), first, leader_probe_response());
+    // The scheduler is slow, so the client starts a search.
+    let [first, second, _] = fixture.take_lookups();
+    fixture.reply(StoreId::new(1), first, leader_lookup_response());
     let route =
         Some(types::scheduler::Route { region: region(1, "", "", 0), leader: Some(peer(1)) });
     fixture.with_client(|client, ctx| client.on_route_reply(RouteReply { id: first, route }, ctx));
@@ -350,9 +350,9 @@ fn search_prefers_leader_named_by_majority() {
     let mut fixture = Fixture::new();
     fixture.client.last_reply_at.clear();
     fixture.submit_put(None);
-    let [first, second, third] = fixture.take_probes();
-    fixture.reply(StoreId::new(1), first, leader_probe_response());
-    fixture.reply(StoreId::new(2), second, leader_probe_response());
+    let [first, second, third] = fixture.take_lookups();
+    fixture.reply(StoreId::new(1), first, leader_lookup_response());
+    fixture.reply(StoreId::new(2), second, leader_lookup_response());
     fixture.reply(StoreId::new(3), third, Err(not_leader(Some(2))));
     let (store, _) = fixture.next_request().expect("no request");
     assert_eq!(store, StoreId::new(2));
@@ -365,9 +365,9 @@ fn search_prefers_leader_that_did_not_time_out() {
         fixture.client.last_reply_at.clear();
         fixture.client.routes.on_timeout(RegionId::new(1), StoreId::new(timed_out));
         fixture.submit_put(None);
-        let [first, second, third] = fixture.take_probes();
-        fixture.reply(StoreId::new(1), first, leader_probe_response());
-        fixture.reply(StoreId::new(2), second, leader_probe_response());
+        let [first, second, third] = fixture.take_lookups();
+        fixture.reply(StoreId::new(1), first, leader_lookup_response());
+        fixture.reply(StoreId::new(2), second, leader_lookup_response());
         fixture.reply(StoreId::new(3), third, Err(not_leader(None)));
         let (store, _) = fixture.next_request().expect("no command");
         assert_eq!(store, StoreId::new(3 - timed_out));
@@ -382,8 +382,8 @@ fn circular_leader_hints_trigger_search() {
         let (store, request) = fixture.next_request().expect("no request");
         fixture.reply(store, request, Err(not_leader(Some(3 - store.get()))));
     }
-    let [_, _, third] = fixture.take_probes();
-    fixture.reply(StoreId::new(3), third, leader_probe_response());
+    let [_, _, third] = fixture.take_lookups();
+    fixture.reply(StoreId::new(3), third, leader_lookup_response());
     let (store, _) = fixture.next_request().expect("no command");
     assert_eq!(store, StoreId::new(3));
 }
@@ -395,7 +395,7 @@ fn command_is_not_sent_to_unresponsive_leader() {
     let id = fixture.submit_put(None);
     while let Some((store, request)) = fixture.next_request() {
         if store == StoreId::new(1) {
-            assert!(!fixture.client.unanswered.contains_key(&request), "not a probe");
+            assert!(!fixture.client.unanswered.contains_key(&request), "not a lookup");
         } else {
             fixture.reply(store, request, Err(not_leader(Some(1))));
         }
@@ -567,7 +567,7 @@ fn never_sent_operation_is_not_recorded() {
     fixture.client.enable_history();
     fixture.client.routes = Routes::default();
     let id = fixture.submit_put(None);
-    // No store responds to the probes.
+    // No store responds to the lookups.
     while fixture.next_request().is_some() {}
     assert!(matches!(fixture.operation_state(id), OperationState::NeverSent { .. }));
     assert_eq!(fixture.history.events, []);

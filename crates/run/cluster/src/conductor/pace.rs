@@ -213,7 +213,7 @@ impl Conductor {
             _ => None,
         });
         let client = self.actors.client_messages(self.now).map(|message| {
-            // A message without an operation is a probe for the leader, or the answer to one.
+            // A message without an operation is a leader lookup, or the answer to one.
             let is_routine = message
                 .operation
                 .is_none_or(|id| self.is_retried(id) && !self.is_served(message.request));

@@ -116,7 +116,7 @@ fn lost_leader_is_replaced_within_seconds() {
 fn write_is_followed_from_the_client_and_back() {
     let (mut sim, _) = quiet_cluster(1, Preset::Raft);
     let id = submit(&mut sim, put("x", "1"), None);
-    // The client first probes for the leader, which is skipped.
+    // The client first looks up the leader, which is skipped.
     let is_sent = |sim: &mut Sim| {
         frame(sim).client_messages.iter().any(|message| message.operation == Some(id))
     };
