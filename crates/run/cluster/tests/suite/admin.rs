@@ -1,6 +1,6 @@
 //! Tests that every admin request either completes or fails with a reason.
 
-use cluster::simulator::SimulationConfig;
+use cluster::simulator::{Simulation, SimulationConfig};
 use frames::action::{Action, ActionError};
 use types::{
     admin::{ADMIN_TIMEOUT_MS, AdminError, AdminState},
@@ -12,8 +12,7 @@ use types::{
 };
 
 use crate::support::{
-    Sim, act, change_setting, crash, frame, send_admin_command, split_command, start_store, store,
-    write,
+    act, change_setting, crash, frame, send_admin_command, split_command, start_store, store, write,
 };
 
 const R1: RegionId = RegionId::new(1);
@@ -21,10 +20,10 @@ const S1: StoreId = store(1);
 const SCHEDULER: StoreId = StoreId::SCHEDULER;
 
 /// Creates a five-store cluster in which S1 leads a region replicated on the first three stores.
-pub(crate) fn five_store_cluster(scheduler: bool) -> Sim {
+pub(crate) fn five_store_cluster(scheduler: bool) -> Simulation {
     let mut config = SimulationConfig::without_faults(1);
     config.cluster.settings = Settings { replicas: 3, scheduler, ..Settings::default() };
-    let mut sim = Sim::new(config);
+    let mut sim = Simulation::new(config);
     sim.conductor_mut().enable_invariant_checks();
     sim.run_ms(100);
     send_admin_command(&mut sim, S1, AdminCommand::Campaign);
@@ -38,7 +37,7 @@ pub(crate) fn change_voters_command(ids: &[u64]) -> AdminCommand {
     AdminCommand::ChangeVoters { voters }
 }
 
-fn send_operator_request(sim: &mut Sim, request: OperatorRequest) {
+fn send_operator_request(sim: &mut Simulation, request: OperatorRequest) {
     act(sim, Action::Operator { request });
 }
 
@@ -48,7 +47,7 @@ fn split_request(key: &'static str) -> OperatorRequest {
 }
 
 /// Runs for two seconds and returns the states of the last `N` requests.
-fn wait_for_results<const N: usize>(sim: &mut Sim) -> [AdminState; N] {
+fn wait_for_results<const N: usize>(sim: &mut Simulation) -> [AdminState; N] {
     sim.run_ms(2_000);
     assert!(sim.conductor().violation().is_none());
     let admin = frame(sim).admin;
@@ -170,8 +169,8 @@ fn interrupted_membership_change_can_still_complete() {
 
 #[test]
 fn restart_interrupts_pending_admin_request() {
-    let reload: fn(&mut Sim) = Sim::reload;
-    let crash_scheduler: fn(&mut Sim) = |sim| crash(sim, SCHEDULER);
+    let reload: fn(&mut Simulation) = Simulation::reload;
+    let crash_scheduler: fn(&mut Simulation) = |sim| crash(sim, SCHEDULER);
     for (restart, cause) in
         [(reload, AdminError::Reloaded), (crash_scheduler, AdminError::SchedulerUnavailable)]
     {

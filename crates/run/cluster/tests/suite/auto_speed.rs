@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use cluster::simulator::SimulationConfig;
+use cluster::simulator::{Simulation, SimulationConfig};
 use frames::{Frame, OperationState, Significance};
 use types::{
     event::OutputId,
@@ -12,8 +12,8 @@ use types::{
 };
 
 use crate::support::{
-    Sim, crash, frame, get, isolate, leader, operation_state, put, send_admin_command,
-    split_command, store_ids, submit, wait_for_leader, write,
+    crash, frame, get, isolate, leader, operation_state, put, send_admin_command, split_command,
+    store_ids, submit, wait_for_leader, write,
 };
 
 const SECOND_US: u64 = 1_000_000;
@@ -26,7 +26,7 @@ struct Viewing {
 }
 
 /// Runs from event to event at the automatic speed.
-fn watch(sim: &mut Sim, is_done: impl Fn(&mut Sim, &Viewing) -> bool) -> Viewing {
+fn watch(sim: &mut Simulation, is_done: impl Fn(&mut Simulation, &Viewing) -> bool) -> Viewing {
     let mut viewing = Viewing::default();
     while !is_done(sim, &viewing) {
         let Frame { now, pace, messages, .. } = frame(sim);
@@ -45,21 +45,21 @@ fn watch(sim: &mut Sim, is_done: impl Fn(&mut Sim, &Viewing) -> bool) -> Viewing
     viewing
 }
 
-fn watch_for_seconds(sim: &mut Sim, seconds: u64) -> Viewing {
+fn watch_for_seconds(sim: &mut Simulation, seconds: u64) -> Viewing {
     watch(sim, |_, viewing| viewing.duration_us >= seconds * SECOND_US)
 }
 
-fn new_cluster(seed: u64, preset: Preset) -> Sim {
+fn new_cluster(seed: u64, preset: Preset) -> Simulation {
     let mut config = SimulationConfig::without_faults(seed);
     config.cluster.settings.preset = preset;
     config.cluster.settings.scheduler = true;
-    let mut sim = Sim::new(config);
+    let mut sim = Simulation::new(config);
     sim.run_ms(10);
     sim
 }
 
 /// Returns a cluster whose leader has just finished a round of messages.
-fn quiet_cluster(seed: u64, preset: Preset) -> (Sim, StoreId) {
+fn quiet_cluster(seed: u64, preset: Preset) -> (Simulation, StoreId) {
     let mut sim = new_cluster(seed, preset);
     let leader = wait_for_leader(&mut sim, &[]);
     write(&mut sim, "a", "1");
@@ -117,7 +117,7 @@ fn write_is_followed_from_the_client_and_back() {
     let (mut sim, _) = quiet_cluster(1, Preset::Raft);
     let id = submit(&mut sim, put("x", "1"), None);
     // The client first looks up the leader, which is skipped.
-    let is_sent = |sim: &mut Sim| {
+    let is_sent = |sim: &mut Simulation| {
         frame(sim).client_messages.iter().any(|message| message.operation == Some(id))
     };
     assert!(watch(&mut sim, |sim, _| is_sent(sim)).duration_us < SECOND_US / 2);
@@ -132,11 +132,11 @@ fn write_is_followed_from_the_client_and_back() {
 fn heartbeats_that_confirm_a_read_are_followed() {
     let mut config = SimulationConfig::without_faults(1);
     config.cluster.settings.read_mode = ReadMode::ReadIndex;
-    let mut sim = Sim::new(config);
+    let mut sim = Simulation::new(config);
     let leader = wait_for_leader(&mut sim, &[]);
     write(&mut sim, "a", "1");
     let id = submit(&mut sim, get("a"), Some(leader));
-    let is_confirming = |sim: &mut Sim| {
+    let is_confirming = |sim: &mut Simulation| {
         frame(sim).messages.iter().any(|message| {
             message.kind == MessageKind::Heartbeat && message.significance == Significance::Notable
         })

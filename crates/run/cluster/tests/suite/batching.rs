@@ -1,11 +1,14 @@
 //! Tests that a heavy workload costs a bounded number of store calls and disk writes.
 
-use cluster::{HistoryChecker, simulator::SimulationConfig};
+use cluster::{
+    HistoryChecker,
+    simulator::{Simulation, SimulationConfig},
+};
 use frames::{action::Action, workload::Workload};
 use types::{id::StoreId, raft::Preset, settings::Settings, verdict::HistoryVerdict};
 
 use crate::support::{
-    Sim, act, change_setting, check_replay, crash, frame, isolate, peer, store, wait_for_leader,
+    act, change_setting, check_replay, crash, frame, isolate, peer, store, wait_for_leader,
 };
 
 fn writes(per_second: u32) -> Workload {
@@ -13,10 +16,10 @@ fn writes(per_second: u32) -> Workload {
 }
 
 /// Starts `workload` on three stores. Returns the cluster and its leader.
-fn start(preset: Preset, workload: Workload) -> (Sim, StoreId) {
+fn start(preset: Preset, workload: Workload) -> (Simulation, StoreId) {
     let mut config = SimulationConfig::without_faults(7);
     config.cluster.settings = Settings { stores: 3, preset, ..config.cluster.settings };
-    let mut sim = Sim::new(config);
+    let mut sim = Simulation::new(config);
     let leader = wait_for_leader(&mut sim, &[]);
     act(&mut sim, Action::Workload(Some(workload)));
     sim.run_ms(500);
@@ -24,14 +27,14 @@ fn start(preset: Preset, workload: Workload) -> (Sim, StoreId) {
 }
 
 /// Runs for one second, and returns the number of operations that were acknowledged.
-fn throughput(sim: &mut Sim) -> u64 {
+fn throughput(sim: &mut Simulation) -> u64 {
     let before = frame(sim).load.done;
     sim.run_ms(1_000);
     frame(sim).load.done - before
 }
 
 /// Runs for a while, and returns whether messages then arrive only at multiples of `ms`.
-fn arrives_every(sim: &mut Sim, ms: u64) -> bool {
+fn arrives_every(sim: &mut Simulation, ms: u64) -> bool {
     sim.run_ms(500);
     frame(sim);
     sim.run_ms(200);

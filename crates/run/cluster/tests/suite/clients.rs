@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use bytes::Bytes;
 use cluster::{
     ClientLoop, History, HistoryEvent, KeyChoice, MAX_WORKLOAD_KEYS, SavedCluster, WorkloadPlan,
-    simulator::SimulationConfig,
+    simulator::{Simulation, SimulationConfig},
 };
 use frames::{
     OperationState,
@@ -23,9 +23,9 @@ use types::{
 };
 
 use crate::support::{
-    Sim, act, check_replay, cluster_with_leader, converge, crash, isolate, operation_state, peer,
-    put, read, region_count, seconds, send_admin_command, split_command, start_store, store,
-    store_ids, submit, wait_for_leader, wait_for_result,
+    act, check_replay, cluster_with_leader, converge, crash, isolate, operation_state, peer, put,
+    read, region_count, seconds, send_admin_command, split_command, start_store, store, store_ids,
+    submit, wait_for_leader, wait_for_result,
 };
 
 fn to_bytes(text: &str) -> Bytes {
@@ -77,7 +77,7 @@ fn three_store_config(workload: Option<WorkloadPlan>) -> SimulationConfig {
 
 #[test]
 fn append_and_cas_survive_full_restart() {
-    let mut sim = Sim::new(three_store_config(None));
+    let mut sim = Simulation::new(three_store_config(None));
     wait_for_leader(&mut sim, &[]);
     for (command, result) in [
         (append("list", "a"), CommandResult::Append),
@@ -163,7 +163,7 @@ fn batch_enforces_count_and_size_limits() {
 }
 
 /// Asserts that the client history is linearizable, and returns it.
-fn check_linearizable(sim: &mut Sim) -> History {
+fn check_linearizable(sim: &mut Simulation) -> History {
     let seed = sim.conductor().settings().seed;
     let history = sim.conductor_mut().take_history();
     let converted = history.convert().expect("incomplete history");
@@ -185,7 +185,7 @@ fn histories_under_faults_are_linearizable() {
             },
             ..MIXED_WORKLOAD
         });
-        let mut sim = Sim::new(config);
+        let mut sim = Simulation::new(config);
         sim.run_until(seconds(12));
         for event in check_linearizable(&mut sim).events {
             if let HistoryEvent::Invoked { command, .. } = event {
@@ -204,7 +204,7 @@ fn histories_under_faults_are_linearizable() {
 
 #[test]
 fn workload_generates_successful_and_failed_cas() {
-    let mut sim = Sim::new(three_store_config(Some(MIXED_WORKLOAD)));
+    let mut sim = Simulation::new(three_store_config(Some(MIXED_WORKLOAD)));
     sim.run_until(seconds(30));
     let history = check_linearizable(&mut sim);
     let swaps = |wanted: bool| {
@@ -255,7 +255,7 @@ fn open_loop_client_caps_pending_operations() {
         }));
         config.cluster.settings.latency_ms_min = latency_ms;
         config.cluster.settings.latency_ms_max = latency_ms;
-        let mut sim = Sim::new(config);
+        let mut sim = Simulation::new(config);
         sim.run_until(seconds(20));
         check_linearizable(&mut sim)
     };
@@ -272,7 +272,7 @@ fn open_loop_client_caps_pending_operations() {
 #[test]
 fn history_includes_ui_client_only_when_enabled() {
     let history = |records: bool| {
-        let mut sim = Sim::new(three_store_config(None));
+        let mut sim = Simulation::new(three_store_config(None));
         if records {
             sim.conductor_mut().enable_ui_client_history();
         }
@@ -299,10 +299,10 @@ fn saved_cluster_rejects_invalid_workload() {
 }
 
 /// Creates a three-store cluster with a scheduler, in which store 1 leads the region.
-fn cluster_led_by_s1(settings: Settings) -> Sim {
+fn cluster_led_by_s1(settings: Settings) -> Simulation {
     let mut config = three_store_config(None);
     config.cluster.settings = Settings { seed: 3, stores: 3, scheduler: true, ..settings };
-    let mut sim = Sim::new(config);
+    let mut sim = Simulation::new(config);
     let first = store(1);
     let leader = wait_for_leader(&mut sim, &[]);
     if leader != first {
@@ -314,7 +314,7 @@ fn cluster_led_by_s1(settings: Settings) -> Sim {
     sim
 }
 
-fn current_leader(sim: &Sim) -> Option<StoreId> {
+fn current_leader(sim: &Simulation) -> Option<StoreId> {
     crate::support::leader(sim, &[])
 }
 
@@ -336,8 +336,9 @@ fn client_switches_from_isolated_leader_after_split() {
         assert_eq!(current_leader(&sim), Some(second));
         for key in [key, other] {
             let id = submit(&mut sim, put(key, "new"), None);
-            let is_done =
-                |sim: &mut Sim| matches!(operation_state(sim, id), OperationState::Done { .. });
+            let is_done = |sim: &mut Simulation| {
+                matches!(operation_state(sim, id), OperationState::Done { .. })
+            };
             assert!(
                 sim.run_until_condition(500, is_done),
                 "{key}: {:?}",
@@ -371,7 +372,7 @@ fn scan_crosses_region_boundaries() {
     }
     for (nth, key) in [(2, "t"), (3, "f")] {
         send_admin_command(&mut sim, store(1), split_command(key));
-        let is_split = |sim: &mut Sim| region_count(sim, store(1)) == nth;
+        let is_split = |sim: &mut Simulation| region_count(sim, store(1)) == nth;
         assert!(sim.run_until_condition(5_000, is_split));
     }
     for (start, end, limit, expected) in [
@@ -390,9 +391,10 @@ fn scan_crosses_region_boundaries() {
 }
 
 /// Writes to `key` and returns whether the write is acknowledged within a second.
-fn can_write(sim: &mut Sim, key: &str) -> bool {
+fn can_write(sim: &mut Simulation, key: &str) -> bool {
     let id = submit(sim, put(key, "v"), None);
-    let is_done = |sim: &mut Sim| matches!(operation_state(sim, id), OperationState::Done { .. });
+    let is_done =
+        |sim: &mut Simulation| matches!(operation_state(sim, id), OperationState::Done { .. });
     sim.run_until_condition(1_000, is_done)
 }
 
@@ -435,7 +437,7 @@ fn put_to_isolated_leader_does_not_block_session() {
         let mut config = SimulationConfig::without_faults(seed);
         config.cluster.settings.preset = Preset::Mit6824;
         config.cluster.settings.replicas = config.cluster.settings.stores;
-        let mut sim = Sim::new(config);
+        let mut sim = Simulation::new(config);
         assert!(sim.conductor().settings().has_sessions());
         let old = wait_for_leader(&mut sim, &[]);
         isolate(&mut sim, &[old]);
@@ -443,8 +445,9 @@ fn put_to_isolated_leader_does_not_block_session() {
         wait_for_leader(&mut sim, &[old]);
         let time_limit = sim.conductor().settings().client_timeout_ms;
         let next = submit(&mut sim, put("k", "v"), None);
-        let is_done =
-            |sim: &mut Sim| matches!(operation_state(sim, next), OperationState::Done { .. });
+        let is_done = |sim: &mut Simulation| {
+            matches!(operation_state(sim, next), OperationState::Done { .. })
+        };
         assert!(sim.run_until_condition(time_limit + 1_000, is_done), "seed {seed}");
         assert!(matches!(operation_state(&mut sim, stuck), OperationState::Unknown { .. }));
         assert!(can_write(&mut sim, "k"), "seed {seed}");

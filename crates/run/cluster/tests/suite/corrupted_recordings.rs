@@ -3,11 +3,11 @@
 use cluster::{
     Recording, RuleRegistries,
     replay::{Goal, Playback},
-    simulator::SimulationConfig,
+    simulator::{Simulation, SimulationConfig},
 };
 use types::{codec, time::VirtualTime};
 
-use crate::support::{Sim, crash, leader};
+use crate::support::{crash, leader};
 
 /// Size of a chunk header: magic, version, segment, number, length and hash.
 const HEADER_BYTES: usize = 26;
@@ -58,7 +58,7 @@ fn corrupt_chunk(bytes: &[u8], rng: &mut Rng) -> Vec<u8> {
 
 #[test]
 fn corrupted_recordings_do_not_panic() {
-    let mut sim = Sim::new(SimulationConfig::without_faults(3));
+    let mut sim = Simulation::new(SimulationConfig::without_faults(3));
     sim.run_ms(2_000);
     let first = leader(&sim, &[]).expect("no leader");
     crash(&mut sim, first);

@@ -1,6 +1,6 @@
 //! The keys and values in frames.
 
-use cluster::replay::Goal;
+use cluster::{replay::Goal, simulator::Simulation};
 use frames::{Frame, MAX_TABLE_KEYS, action::Action, workload::Workload};
 use soak::check_frame_data;
 use types::{
@@ -13,13 +13,13 @@ use types::{
 use crate::{
     seek::new_playback,
     support::{
-        Sim, act, change_setting, cluster_with_leader, crash, frame, isolate, seconds,
+        act, change_setting, cluster_with_leader, crash, frame, isolate, seconds,
         send_admin_command, split_command, start_store, store_ids, submit, wait_for_result, write,
     },
 };
 
 /// Runs for `ms` milliseconds, and checks the frame after every `step_ms`.
-fn run_checked(sim: &mut Sim, ms: u64, step_ms: u64) {
+fn run_checked(sim: &mut Simulation, ms: u64, step_ms: u64) {
     for _ in 0..ms / step_ms {
         sim.run_ms(step_ms);
         let frame = frame(sim);
@@ -28,7 +28,7 @@ fn run_checked(sim: &mut Sim, ms: u64, step_ms: u64) {
     }
 }
 
-fn follower(sim: &Sim, leader: StoreId) -> StoreId {
+fn follower(sim: &Simulation, leader: StoreId) -> StoreId {
     store_ids(sim).into_iter().find(|store| *store != leader).expect("no follower")
 }
 
@@ -42,7 +42,7 @@ fn key_count(frame: &Frame, store: StoreId) -> Option<u64> {
     Some(replica.data.as_ref()?.keys)
 }
 
-fn write_many(sim: &mut Sim, numbers: std::ops::Range<u32>) {
+fn write_many(sim: &mut Simulation, numbers: std::ops::Range<u32>) {
     let change = |number| Change {
         cf: ColumnFamily::Default,
         key: format!("k{number:05}").into(),
@@ -63,7 +63,7 @@ fn data_matches_stores_under_faults_and_splits() {
         let settings = &mut config.cluster.settings;
         settings.log_gc_entries = 20;
         settings.scheduler = true;
-        let mut sim = Sim::new(config);
+        let mut sim = Simulation::new(config);
         for round in 0..8 {
             run_checked(&mut sim, 1_000, 10);
             let shown = frame(&mut sim);

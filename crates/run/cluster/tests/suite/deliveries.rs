@@ -1,16 +1,17 @@
 //! Tests of the decisions that frames report for delivered messages.
 
+use cluster::simulator::Simulation;
 use frames::{Decision, DeliveredMessage, action::Action};
 use types::{raft::MessageKind, store::AdminCommand};
 
 use crate::support::{
-    Sim, act, cluster_with_leader, converge, crash, frame, isolate, peer, put, send_admin_command,
+    act, cluster_with_leader, converge, crash, frame, isolate, peer, put, send_admin_command,
     start_store, store_ids, submit, wait_for_leader, write,
 };
 
 /// Runs until a request of this kind is answered with a decision that `is_wanted` accepts.
 fn wait_for_decision(
-    sim: &mut Sim,
+    sim: &mut Simulation,
     kind: MessageKind,
     is_wanted: fn(Decision) -> bool,
 ) -> DeliveredMessage {

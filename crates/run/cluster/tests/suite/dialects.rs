@@ -1,6 +1,6 @@
 //! Tests of dialect settings and of changing timers at runtime.
 
-use cluster::simulator::SimulationConfig;
+use cluster::simulator::{Simulation, SimulationConfig};
 use frames::action::{Action, ActionError, ActionOutcome};
 use types::{
     id::{RegionId, StoreId},
@@ -10,12 +10,12 @@ use types::{
     store::{AdminCommand, AdminRequest, ReadMode},
 };
 
-use crate::support::{Sim, change_setting, check_replay, peer, wait_for_leader, write};
+use crate::support::{change_setting, check_replay, peer, wait_for_leader, write};
 
-fn cluster_with_settings(settings: Settings) -> Sim {
+fn cluster_with_settings(settings: Settings) -> Simulation {
     let mut config = SimulationConfig::without_faults(settings.seed);
     config.cluster.settings = settings;
-    let mut sim = Sim::new(config);
+    let mut sim = Simulation::new(config);
     wait_for_leader(&mut sim, &[]);
     sim
 }
@@ -66,7 +66,7 @@ fn fixed_membership_dialect_rejects_conf_change() {
     let mut config = SimulationConfig::without_faults(1);
     config.cluster.settings =
         Settings { preset: Preset::Mit6824, scheduler: true, replicas: 3, ..Settings::default() };
-    let mut sim = Sim::new(config);
+    let mut sim = Simulation::new(config);
     sim.run_ms(5_000);
     let (region, store) = (RegionId::new(1), StoreId::new(4));
     let by_admin = Action::Admin {

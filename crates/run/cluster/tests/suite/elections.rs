@@ -1,3 +1,4 @@
+use cluster::simulator::Simulation;
 use frames::{
     LossReason,
     action::{Action, ActionError},
@@ -5,7 +6,7 @@ use frames::{
 use types::raft::Role;
 
 use crate::support::{
-    Sim, act, change_setting, check_agreement, cluster_with_leader, commit_index, converge, crash,
+    act, change_setting, check_agreement, cluster_with_leader, commit_index, converge, crash,
     default_cluster, isolate, leader, peer, read, start_store, store, store_ids, submit,
     wait_for_leader, write,
 };
@@ -26,7 +27,7 @@ fn new_cluster_elects_leader_within_3_seconds() {
 #[test]
 fn idle_cluster_sends_only_heartbeats() {
     let (mut sim, _) = cluster_with_leader(1);
-    let seen = |sim: &Sim| (sim.conductor().event().seq, sim.counts().messages);
+    let seen = |sim: &Simulation| (sim.conductor().event().seq, sim.counts().messages);
     let others = sim.conductor().running_stores().len() as u64 - 1;
     sim.run_ms(2_000);
     let before = seen(&sim);
@@ -205,7 +206,7 @@ fn majority_keeps_new_leader_after_reload() {
         isolate(&mut sim, &[old]);
         sim.reload();
         let new = wait_for_leader(&mut sim, &[old]);
-        let changes = |sim: &mut Sim| leader(sim, &[old]) != Some(new);
+        let changes = |sim: &mut Simulation| leader(sim, &[old]) != Some(new);
         assert!(!sim.run_until_condition(120_000, changes), "seed {seed}");
     }
 }

@@ -1,11 +1,11 @@
 use std::ops::Range;
 
-use cluster::simulator::{HostConfig, ScriptStep, SimulationConfig};
+use cluster::simulator::{HostConfig, ScriptStep, Simulation, SimulationConfig};
 use faults::{FaultKind, FaultTiming, random_script};
 use frames::action::Action;
 
 use crate::support::{
-    Sim, converge,
+    converge,
     invariants::{Invariants, acknowledged_writes, assert_writes_persisted},
     seconds,
 };
@@ -15,7 +15,7 @@ use crate::support::{
 fn check_safety(seed: u64, config: SimulationConfig) -> Run {
     let mut config = config;
     config.host.observe = true;
-    let mut sim = Sim::new(config);
+    let mut sim = Simulation::new(config);
     sim.conductor_mut().stop_recording();
     let mut invariants = Invariants::new(&sim);
     for second in 1..=15 {
@@ -35,7 +35,7 @@ fn check_safety(seed: u64, config: SimulationConfig) -> Run {
 struct Run {
     writes: usize,
     leaders: u64,
-    sim: Sim,
+    sim: Simulation,
 }
 
 fn config_with_faults(seed: u64, kinds: &[FaultKind]) -> SimulationConfig {

@@ -1,12 +1,12 @@
 use std::collections::BTreeSet;
 
-use cluster::simulator::{HostConfig, SimulationConfig};
+use cluster::simulator::{HostConfig, Simulation, SimulationConfig};
 use frames::{MAX_FRAME_OPERATIONS, ProcessStatus, StoreFrame};
 use types::{id::StoreId, raft::Role, time::VirtualTime, view::PeerView};
 
 use crate::support::{
-    Sim, cluster_with_leader, frame, isolate, peer, put, send_admin_command, split_command,
-    store_ids, submit, wait_for_leader, write,
+    cluster_with_leader, frame, isolate, peer, put, send_admin_command, split_command, store_ids,
+    submit, wait_for_leader, write,
 };
 
 #[test]
@@ -15,7 +15,7 @@ fn frame_matches_store_state() {
         let until = VirtualTime::new(8_000_000);
         let mut config = soak::random_config(seed, until);
         config.host = HostConfig::unreliable(seed);
-        let mut sim = Sim::new(config);
+        let mut sim = Simulation::new(config);
         for moment in 1..=80 {
             sim.run_until(VirtualTime::new(moment * 100_000));
             let frame = sim.conductor_mut().frame();
@@ -125,7 +125,7 @@ fn crashed_store_shows_last_known_state() {
 fn crashed_store_shows_pending_write_until_restart() {
     let (mut sim, leader) = cluster_with_leader(1);
     submit(&mut sim, put("key", "value"), Some(leader));
-    let writing = |sim: &mut Sim| {
+    let writing = |sim: &mut Simulation| {
         let frame = sim.conductor_mut().frame();
         let shown = frame.stores.into_iter().find(|store| store.id == leader);
         shown.expect("no store").writing
@@ -160,7 +160,7 @@ fn frame_maps_operation_to_log_entry() {
 fn isolated_leader_shows_its_own_stale_view() {
     let mut config = SimulationConfig::without_faults(1);
     config.cluster.settings.scheduler = true;
-    let mut sim = Sim::new(config);
+    let mut sim = Simulation::new(config);
     let old = wait_for_leader(&mut sim, &[]);
     write(&mut sim, "a", "1");
     isolate(&mut sim, &[old]);

@@ -1,6 +1,9 @@
 //! Tests of the conductor's built-in invariant checking, as used by the web app.
 
-use cluster::{HistoryChecker, HistoryEvent, simulator::HostConfig};
+use cluster::{
+    HistoryChecker, HistoryEvent,
+    simulator::{HostConfig, Simulation},
+};
 use frames::OperationState;
 use types::{
     store::CommandResult,
@@ -8,7 +11,7 @@ use types::{
     verdict::{HistoryCheck, HistoryVerdict},
 };
 
-use crate::support::{Sim, cluster_with_leader, crash, get, put, seconds, wait_for_leader, write};
+use crate::support::{cluster_with_leader, crash, get, put, seconds, wait_for_leader, write};
 
 /// Runs a simulation with faults, checking for violations every 700 ms and reloading the cluster
 /// every 1.4 s. Returns the number of observed events and the number of store restarts, each summed
@@ -18,7 +21,7 @@ fn run_with_reloads(seed: u64) -> (u64, u64) {
     let mut config = soak::random_config(seed, until);
     config.host = HostConfig::unreliable(seed);
     config.host.crashes_permille = 30;
-    let mut sim = Sim::new(config);
+    let mut sim = Simulation::new(config);
     sim.conductor_mut().enable_invariant_checks();
     let (mut checked, mut restarts) = (0, 0);
     for moment in 1..=14 {
@@ -58,7 +61,7 @@ fn invariant_checking_does_not_change_run() {
         let until = seconds(5);
         let mut config = soak::random_config(3, until);
         config.host = HostConfig::unreliable(3);
-        let mut sim = Sim::new(config);
+        let mut sim = Simulation::new(config);
         if is_checked {
             sim.conductor_mut().enable_invariant_checks();
         }
@@ -91,7 +94,7 @@ fn check_live_history(seed: u64, mut tamper: impl FnMut(&mut HistoryEvent)) -> H
     let until = seconds(10);
     let mut config = soak::random_config(seed, until);
     config.host = HostConfig::unreliable(seed);
-    let mut sim = Sim::new(config);
+    let mut sim = Simulation::new(config);
     let mut total = HistoryCheck::default();
     for segment in 0..3 {
         sim.conductor_mut().enable_ui_client_history();

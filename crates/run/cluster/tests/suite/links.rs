@@ -1,6 +1,6 @@
 //! Tests of per-link settings and of actions on individual messages.
 
-use cluster::SavedCluster;
+use cluster::{SavedCluster, simulator::Simulation};
 use faults::{FaultKind, FaultTiming, random_script};
 use frames::{
     HoldReason, LossReason, MessageFrame,
@@ -13,7 +13,7 @@ use types::{
 };
 
 use crate::support::{
-    Sim, act, change_setting, check_replay, cluster_with_leader, converge, crash, frame,
+    act, change_setting, check_replay, cluster_with_leader, converge, crash, frame,
     invariants::Invariants, put, seconds, store, store_ids, submit, write,
 };
 
@@ -24,7 +24,7 @@ fn link_plan(change: impl FnOnce(&mut LinkPlan)) -> Option<LinkPlan> {
     Some(plan)
 }
 
-fn set_link(sim: &mut Sim, from: StoreId, to: StoreId, plan: Option<LinkPlan>) {
+fn set_link(sim: &mut Simulation, from: StoreId, to: StoreId, plan: Option<LinkPlan>) {
     act(sim, Action::Link { from, to, plan });
 }
 
@@ -33,28 +33,28 @@ fn build_message_action(message: &MessageFrame, action: MessageAction) -> Action
 }
 
 /// The messages in flight on a link.
-fn messages_on_link(sim: &mut Sim, from: StoreId, to: StoreId) -> Vec<MessageFrame> {
+fn messages_on_link(sim: &mut Simulation, from: StoreId, to: StoreId) -> Vec<MessageFrame> {
     let mut messages = frame(sim).messages;
     messages.retain(|message| (message.from, message.to) == (from, to));
     messages
 }
 
 /// Returns the current state of `message`, or `None` if it is no longer in the network.
-fn find_message(sim: &mut Sim, message: &MessageFrame) -> Option<MessageFrame> {
+fn find_message(sim: &mut Simulation, message: &MessageFrame) -> Option<MessageFrame> {
     let name = (message.id, message.duplicate);
     let messages = frame(sim).messages.into_iter();
     let mut found = messages.filter(|other| (other.id, other.duplicate) == name);
     found.next()
 }
 
-fn is_lost(sim: &mut Sim, message: &MessageFrame, reason: LossReason) -> bool {
+fn is_lost(sim: &mut Simulation, message: &MessageFrame, reason: LossReason) -> bool {
     let lost = frame(sim).lost.into_iter();
     let mut same = lost.filter(|lost| lost.message.id == message.id);
     same.any(|lost| lost.reason == reason)
 }
 
 /// Two stores other than the leader.
-fn two_followers(sim: &Sim, leader: StoreId) -> (StoreId, StoreId) {
+fn two_followers(sim: &Simulation, leader: StoreId) -> (StoreId, StoreId) {
     let mut others = store_ids(sim).into_iter().filter(|id| *id != leader);
     let first = others.next().expect("no follower");
     (first, others.next().expect("no second follower"))
@@ -62,7 +62,7 @@ fn two_followers(sim: &Sim, leader: StoreId) -> (StoreId, StoreId) {
 
 /// Creates a cluster and runs it until the leader has a message in flight. Returns the cluster and
 /// that message.
-fn cluster_with_in_flight_message(seed: u64) -> (Sim, MessageFrame) {
+fn cluster_with_in_flight_message(seed: u64) -> (Simulation, MessageFrame) {
     let (mut sim, leader) = cluster_with_leader(seed);
     let (to, _) = two_followers(&sim, leader);
     let found = sim.run_until_condition(1_000, |sim| !messages_on_link(sim, leader, to).is_empty());
@@ -108,7 +108,7 @@ fn link_latency_applies_in_one_direction() {
 fn clogged_link_holds_then_delivers_in_order() {
     let (mut sim, leader) = cluster_with_leader(2);
     let (far, _) = two_followers(&sim, leader);
-    let in_flight = |sim: &mut Sim| !messages_on_link(sim, leader, far).is_empty();
+    let in_flight = |sim: &mut Simulation| !messages_on_link(sim, leader, far).is_empty();
     assert!(sim.run_until_condition(1_000, in_flight), "no message sent");
     let caught = messages_on_link(&mut sim, leader, far);
     set_link(&mut sim, leader, far, link_plan(|plan| plan.clogged = true));
@@ -162,7 +162,7 @@ fn lifting_bandwidth_limit_reschedules_messages() {
             change_setting(&mut sim, "bytes_per_ms", 1);
         }
         submit(&mut sim, put("k", &"x".repeat(2_000)), Some(leader));
-        let latest = |sim: &mut Sim| {
+        let latest = |sim: &mut Simulation| {
             let now = sim.conductor().now();
             let messages = messages_on_link(sim, leader, slow).into_iter();
             messages.map(|message| message.due.since(now) / 1_000).max()
@@ -322,7 +322,7 @@ fn reload_keeps_link_settings_but_not_held_messages() {
     assert_eq!(find_message(&mut sim, &message), None);
     assert_eq!(sim.conductor().saved_state().links, saved.links);
     assert_eq!(saved.links.len(), 1);
-    let kept = |sim: &mut Sim| !messages_on_link(sim, store(2), store(1)).is_empty();
+    let kept = |sim: &mut Simulation| !messages_on_link(sim, store(2), store(1)).is_empty();
     assert!(sim.run_until_condition(5_000, kept), "S2 sent no message to S1");
     let held = messages_on_link(&mut sim, store(2), store(1)).remove(0).held;
     assert!(held.is_some_and(|held| held.by == HoldReason::Link));
@@ -353,7 +353,7 @@ impl TestRng {
 }
 
 /// Generates a random action on a network link or an in-flight message.
-fn random_action(sim: &mut Sim, rng: &mut TestRng) -> Option<Action> {
+fn random_action(sim: &mut Simulation, rng: &mut TestRng) -> Option<Action> {
     let stores = sim.conductor().settings().stores;
     if rng.below(4) == 0 {
         let from = store(rng.below(stores) + 1);
@@ -394,7 +394,7 @@ fn random_network_faults_are_safe_and_replayable() {
         let settings = config.cluster.settings;
         config.script = random_script(seed, &settings, until, &kinds, FaultTiming::DEFAULT);
         config.host.observe = true;
-        let mut sim = Sim::new(config);
+        let mut sim = Simulation::new(config);
         let mut invariants = Invariants::new(&sim);
         let mut rng = TestRng(seed);
         while sim.conductor().now() < until {

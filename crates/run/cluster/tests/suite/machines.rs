@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 
 use cluster::{
     checker_adapter::{check_events, new_checker},
-    simulator::{CrashPoint, ScriptStep, SimulationConfig},
+    simulator::{CrashPoint, ScriptStep, Simulation, SimulationConfig},
 };
 use frames::{
     MessageDetail, OperationState, ProcessStatus, StoreFrame,
@@ -23,18 +23,18 @@ use types::{
 };
 
 use crate::support::{
-    Sim, act, change_setting, check_replay, cluster_with_leader, commit_index, converge, crash,
+    act, change_setting, check_replay, cluster_with_leader, commit_index, converge, crash,
     default_cluster, frame, get, leader, operation_state, peer, put, read, region_count, seconds,
     send_admin_command, split_command, start_store, store, store_ids, submit, wait_for_leader,
     wait_for_result, write,
 };
 
-fn store_frame(sim: &mut Sim, id: StoreId) -> Option<StoreFrame> {
+fn store_frame(sim: &mut Simulation, id: StoreId) -> Option<StoreFrame> {
     let stores = frame(sim).stores;
     stores.into_iter().find(|store| store.id == id)
 }
 
-fn any_follower(sim: &Sim) -> StoreId {
+fn any_follower(sim: &Simulation) -> StoreId {
     let leader_id = leader(sim, &[]);
     let mut others = store_ids(sim).into_iter().filter(|id| Some(*id) != leader_id);
     others.next().expect("no follower")
@@ -64,7 +64,7 @@ fn paused_store_is_silent_and_rejects_second_pause() {
     assert_eq!(sim.act(Action::Pause { store }), Err(ActionError::AlreadyPaused { store }));
     // Wait for the messages that the store sent before the pause to be delivered.
     sim.run_ms(100);
-    let sent = |sim: &mut Sim| {
+    let sent = |sim: &mut Simulation| {
         let in_flight = frame(sim).messages;
         in_flight.iter().filter(|message| message.from == store).count()
     };
@@ -110,7 +110,7 @@ fn lease_expires_before_election_under_max_drift() {
     for seed in 0..10 {
         let mut config = SimulationConfig::without_faults(seed);
         config.cluster.settings.read_mode = ReadMode::Lease;
-        let mut sim = Sim::new(config);
+        let mut sim = Simulation::new(config);
         let old = wait_for_leader(&mut sim, &[]);
         write(&mut sim, "key", "old");
         let rate = ClockRate::HALF;
@@ -153,7 +153,7 @@ fn full_disk_blocks_acks_until_space_is_freed() {
         act(&mut sim, Action::FillDisk { store, full: false });
     }
     let committed =
-        |sim: &mut Sim| leader(sim, &[]).is_some_and(|id| commit_index(sim, id) > before);
+        |sim: &mut Simulation| leader(sim, &[]).is_some_and(|id| commit_index(sim, id) > before);
     assert!(sim.run_until_condition(10_000, committed));
     for store in full {
         act(&mut sim, Action::FillDisk { store, full: false });
@@ -195,7 +195,7 @@ fn write_blocked_by_full_disk_is_lost_on_crash() {
         crash(&mut sim, store);
         assert!(sim.counts().entries_lost > 0, "seed {seed}");
         start_store(&mut sim, store);
-        let up = |sim: &mut Sim| sim.node(store).is_some();
+        let up = |sim: &mut Simulation| sim.node(store).is_some();
         assert!(sim.run_until_condition(1_000, up));
         assert_eq!(peer(&sim, store).persisted, before.index, "seed {seed}");
         act(&mut sim, Action::FillDisk { store, full: false });
@@ -289,7 +289,7 @@ fn replacement_store_keeps_id_and_faults_after_reload() {
 fn wipe_followers(seed: u64, identity: Identity) -> Option<invariants::Violation> {
     let mut config = SimulationConfig::without_faults(seed);
     config.host.observe = true;
-    let mut sim = Sim::new(config);
+    let mut sim = Simulation::new(config);
     let mut checker = new_checker(sim.conductor().region());
     for _ in 0..2 {
         wait_for_leader(&mut sim, &[]);
@@ -332,7 +332,7 @@ fn every_crash_point_preserves_invariants() {
                 let step = ScriptStep::CrashAt { store, point };
                 config.script.push((seconds(turn), step));
             }
-            let mut sim = Sim::new(config);
+            let mut sim = Simulation::new(config);
             let mut checker = new_checker(sim.conductor().region());
             for _ in 0..100 {
                 sim.run_ms(80);
@@ -354,7 +354,7 @@ fn every_crash_point_preserves_invariants() {
 
 /// Runs until the store is down. Processes one event at a time, because the host restarts the store
 /// soon after and a larger step could miss the crash.
-fn step_until_down(sim: &mut Sim, id: StoreId) {
+fn step_until_down(sim: &mut Simulation, id: StoreId) {
     for _ in 0..10_000 {
         if sim.node(id).is_none() {
             return;
@@ -365,7 +365,7 @@ fn step_until_down(sim: &mut Sim, id: StoreId) {
 }
 
 /// Whether the store has an in-flight acknowledgment of an entry after `index`.
-fn has_ack_in_flight(sim: &mut Sim, id: StoreId, index: LogIndex) -> bool {
+fn has_ack_in_flight(sim: &mut Simulation, id: StoreId, index: LogIndex) -> bool {
     let messages = frame(sim).messages.into_iter();
     let mut sent = messages.filter(|message| message.from == id);
     sent.any(|message| matches!(message.detail, MessageDetail::Matched(to) if to > index))
@@ -404,7 +404,7 @@ fn split_is_atomic_across_crash() {
         let mut config = SimulationConfig::without_faults(seed);
         let settings = &mut config.cluster.settings;
         (settings.stores, settings.scheduler) = (3, true);
-        let mut sim = Sim::new(config);
+        let mut sim = Simulation::new(config);
         let leader_id = wait_for_leader(&mut sim, &[]);
         for key in ["a", "b", "y", "z"] {
             write(&mut sim, key, "value");
@@ -426,7 +426,7 @@ fn split_is_atomic_across_crash() {
         found.insert(parts);
         // Ignore the error if the host has already restarted the store.
         drop(sim.act(Action::Start { store: id }));
-        let has_both = |sim: &mut Sim| region_count(sim, id) == 2;
+        let has_both = |sim: &mut Simulation| region_count(sim, id) == 2;
         assert!(sim.run_until_condition(10_000, has_both), "seed {seed}");
         for key in ["a", "b", "y", "z"] {
             assert_eq!(read(&mut sim, key).as_deref(), Some("value"));

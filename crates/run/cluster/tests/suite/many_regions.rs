@@ -3,7 +3,7 @@
 use bytes::Bytes;
 use cluster::{
     History, WorkloadPlan,
-    simulator::{HostConfig, SimulationConfig},
+    simulator::{HostConfig, Simulation, SimulationConfig},
 };
 use faults::{FaultKind, FaultTiming, random_script};
 use frames::action::Action;
@@ -15,7 +15,7 @@ use types::{
     store::{Command, CommandResult, ReadMode},
 };
 
-use crate::support::{Sim, seconds, submit, wait_for_result};
+use crate::support::{seconds, submit, wait_for_result};
 
 /// Faults that cause leader changes, quorum loss and message loss.
 const DISRUPTIVE_FAULTS: [FaultKind; 3] = [FaultKind::Crash, FaultKind::Partition, FaultKind::Loss];
@@ -55,7 +55,7 @@ fn multi_region_config(seed: u64, kinds: &[FaultKind]) -> SimulationConfig {
     config
 }
 
-fn check_no_violation(sim: &Sim, seed: u64) {
+fn check_no_violation(sim: &Simulation, seed: u64) {
     if let Some(violation) = sim.conductor().violation() {
         panic!("seed {seed}: {violation}");
     }
@@ -91,7 +91,7 @@ fn unreliable_config(seed: u64) -> SimulationConfig {
 /// final number of regions and the number of client operations.
 fn run_and_check(seed: u64, config: SimulationConfig) -> (usize, usize) {
     let initial = config.cluster.settings;
-    let mut sim = Sim::new(config);
+    let mut sim = Simulation::new(config);
     sim.conductor_mut().stop_recording();
     sim.conductor_mut().enable_invariant_checks();
     sim.conductor_mut().enable_ui_client_history();
@@ -124,7 +124,7 @@ fn run_and_check(seed: u64, config: SimulationConfig) -> (usize, usize) {
 }
 
 /// Reads every key and returns the scheduler's region count.
-fn read_all_keys(sim: &mut Sim) -> usize {
+fn read_all_keys(sim: &mut Simulation) -> usize {
     for key in 0..60 {
         let key = Bytes::from(format!("k{key:03}"));
         let id = submit(sim, Command::get(key), None);

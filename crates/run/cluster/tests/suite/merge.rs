@@ -1,6 +1,6 @@
 //! Region merge in a whole cluster: requests, the scheduler, clients and recordings.
 
-use cluster::{Recording, replay::replay};
+use cluster::{Recording, replay::replay, simulator::Simulation};
 use frames::action::Action;
 use types::{
     admin::{AdminError, AdminState},
@@ -13,15 +13,15 @@ use types::{
 use crate::{
     admin::{change_voters_command, five_store_cluster},
     support::{
-        Sim, act, change_setting, check_replay, crash, frame, read, region_count,
-        send_admin_command, split_command, store, write,
+        act, change_setting, check_replay, crash, frame, read, region_count, send_admin_command,
+        split_command, store, write,
     },
 };
 
 const R1: RegionId = RegionId::new(1);
 
 /// Splits the first region at `m`, and returns the cluster and the new region.
-fn split_cluster(scheduler: bool) -> (Sim, RegionId) {
+fn split_cluster(scheduler: bool) -> (Simulation, RegionId) {
     let mut sim = five_store_cluster(scheduler);
     send_admin_command(&mut sim, store(1), split_command("m"));
     sim.run_ms(1_000);
@@ -30,15 +30,15 @@ fn split_cluster(scheduler: bool) -> (Sim, RegionId) {
     (sim, target)
 }
 
-fn regions(sim: &mut Sim) -> Vec<Region> {
+fn regions(sim: &mut Simulation) -> Vec<Region> {
     frame(sim).regions.into_iter().map(|shown| shown.region).collect()
 }
 
-fn merge_directly(sim: &mut Sim, target: RegionId) {
+fn merge_directly(sim: &mut Simulation, target: RegionId) {
     send_admin_command(sim, store(1), AdminCommand::Step(OperatorStep::Merge { target }));
 }
 
-fn last_result(sim: &mut Sim) -> Option<AdminState> {
+fn last_result(sim: &mut Simulation) -> Option<AdminState> {
     sim.run_ms(5_000);
     assert!(sim.conductor().violation().is_none());
     frame(sim).admin.last().map(|request| request.state)
@@ -161,7 +161,7 @@ fn automatic_splits_and_merges_do_not_alternate() {
 #[test]
 fn repeated_split_step_appends_one_entry() {
     let mut sim = five_store_cluster(true);
-    let last = |sim: &mut Sim| frame(sim).stores.iter().map(|store| store.last.index).max();
+    let last = |sim: &mut Simulation| frame(sim).stores.iter().map(|store| store.last.index).max();
     let before = last(&mut sim);
     for _ in 0..2 {
         send_admin_command(&mut sim, store(1), split_command("m"));

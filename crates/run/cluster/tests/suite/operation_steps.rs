@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use cluster::{
     ExternalInput, Recording, RuleRegistries,
     replay::{Goal, Playback},
-    simulator::SimulationConfig,
+    simulator::{Simulation, SimulationConfig},
 };
 use frames::{
     OperationState,
@@ -27,8 +27,8 @@ use types::{
 use crate::{
     seek::new_playback,
     support::{
-        Sim, act, check_replay, crash, frame, get, isolate, peer, put, send_admin_command,
-        start_store, store_ids, submit, wait_for_leader, write,
+        act, check_replay, crash, frame, get, isolate, peer, put, send_admin_command, start_store,
+        store_ids, submit, wait_for_leader, write,
     },
 };
 
@@ -36,7 +36,7 @@ const REGION: RegionId = RegionId::new(1);
 
 /// A quiet cluster with three replicas and two keys.
 struct Cluster {
-    sim: Sim,
+    sim: Simulation,
     leader: StoreId,
     follower: StoreId,
 }
@@ -50,7 +50,7 @@ impl Cluster {
         let mut config = SimulationConfig::without_faults(1);
         config.cluster.settings = Settings { stores: 3, replicas: 3, ..config.cluster.settings };
         change(&mut config.cluster.settings);
-        let mut sim = Sim::new(config);
+        let mut sim = Simulation::new(config);
         sim.run_ms(3_000);
         write(&mut sim, "a", "1");
         write(&mut sim, "z", "1");
@@ -66,7 +66,7 @@ impl Cluster {
 
     /// Performs `action`, waits until the cluster is quiet, and returns the steps. Asserts that
     /// their rows are exactly those that have changed on the disks.
-    fn trace(&mut self, action: impl FnOnce(&mut Sim)) -> Steps {
+    fn trace(&mut self, action: impl FnOnce(&mut Simulation)) -> Steps {
         let mut expected = self.disks();
         action(&mut self.sim);
         self.sim.run_ms(5_000);
@@ -133,7 +133,7 @@ fn last_step(steps: &Steps) -> &StepKind {
     &steps.steps.last().expect("steps are never empty").kind
 }
 
-fn submit_put(sim: &mut Sim) {
+fn submit_put(sim: &mut Simulation) {
     submit(sim, put("x", "1"), None);
 }
 
@@ -244,7 +244,7 @@ fn membership_change_creates_and_destroys_peers() {
     cluster.sim.act(Action::AddStore).expect("there is room for a store");
     cluster.sim.run_ms(2_000);
     let store = StoreId::new(4);
-    let operator = |request| move |sim: &mut Sim| act(sim, Action::Operator { request });
+    let operator = |request| move |sim: &mut Simulation| act(sim, Action::Operator { request });
     let added = cluster.trace(operator(OperatorRequest::AddPeer { region: REGION, store }));
     assert!(names(&added, cluster.leader).contains("applied region-changed write-region"));
     assert!(names(&added, store).starts_with("peer-created write-region"));

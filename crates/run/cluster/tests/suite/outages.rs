@@ -1,6 +1,6 @@
 //! Frames report lost quorums and destroyed disks, also after a reload.
 
-use cluster::simulator::SimulationConfig;
+use cluster::simulator::{Simulation, SimulationConfig};
 use frames::{
     IncidentKind,
     action::{Action, Identity},
@@ -8,15 +8,15 @@ use frames::{
 use types::{id::StoreId, store::AdminCommand};
 
 use crate::support::{
-    Sim, act, crash, frame, put, send_admin_command, store, submit, wait_for_leader, write,
+    act, crash, frame, put, send_admin_command, store, submit, wait_for_leader, write,
 };
 
 /// Returns a checked cluster that has written `a = 1`, and its stores with the leader first.
-pub(crate) fn cluster(stores: u64, scheduler: bool) -> (Sim, Vec<StoreId>) {
+pub(crate) fn cluster(stores: u64, scheduler: bool) -> (Simulation, Vec<StoreId>) {
     let mut config = SimulationConfig::without_faults(3);
     let settings = &mut config.cluster.settings;
     (settings.stores, settings.scheduler, settings.repair) = (stores, scheduler, scheduler);
-    let mut sim = Sim::new(config);
+    let mut sim = Simulation::new(config);
     sim.conductor_mut().enable_invariant_checks();
     sim.conductor_mut().enable_ui_client_history();
     let leader = wait_for_leader(&mut sim, &[]);
@@ -27,7 +27,7 @@ pub(crate) fn cluster(stores: u64, scheduler: bool) -> (Sim, Vec<StoreId>) {
     (sim, stores)
 }
 
-pub(crate) fn crash_all(sim: &mut Sim, stores: &[StoreId]) {
+pub(crate) fn crash_all(sim: &mut Simulation, stores: &[StoreId]) {
     for store in stores {
         crash(sim, *store);
     }

@@ -1,6 +1,6 @@
 //! The `raft` preset starts where the paper starts, and numbers its regions consecutively.
 
-use cluster::simulator::SimulationConfig;
+use cluster::simulator::{Simulation, SimulationConfig};
 use frames::action::Action;
 use types::{
     id::StoreId,
@@ -8,21 +8,21 @@ use types::{
 };
 
 use crate::support::{
-    Sim, act, check_replay, crash, frame, send_admin_command, split_command, start_store,
+    act, check_replay, crash, frame, send_admin_command, split_command, start_store,
     wait_for_leader,
 };
 
-pub(crate) fn paper_cluster() -> Sim {
+pub(crate) fn paper_cluster() -> Simulation {
     let mut config = SimulationConfig::without_faults(1);
     config.cluster.settings.preset = Preset::Raft;
     config.cluster.settings.scheduler = true;
-    let mut sim = Sim::new(config);
+    let mut sim = Simulation::new(config);
     sim.conductor_mut().enable_invariant_checks();
     sim
 }
 
 /// Splits the first region, and returns the IDs of all regions.
-fn split(sim: &mut Sim, key: &str) -> Vec<u64> {
+fn split(sim: &mut Simulation, key: &str) -> Vec<u64> {
     sim.run_ms(3_000);
     let leader = frame(sim).regions[0].leader.expect("no leader");
     send_admin_command(sim, leader, split_command(key));

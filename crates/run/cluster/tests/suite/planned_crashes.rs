@@ -1,32 +1,33 @@
 //! Tests of crashes that the user schedules for a specific event.
 
+use cluster::simulator::Simulation;
 use frames::{ProcessStatus, action::Action};
 use types::{id::StoreId, store::AdminCommand, view::CrashMoment};
 
 use crate::support::{
-    Sim, act, check_replay, cluster_with_leader, commit_index, converge, frame, isolate, peer, put,
+    act, check_replay, cluster_with_leader, commit_index, converge, frame, isolate, peer, put,
     read, send_admin_command, start_store, store_ids, submit, write,
 };
 
-fn schedule_crash(sim: &mut Sim, store: StoreId, moment: Option<CrashMoment>) {
+fn schedule_crash(sim: &mut Simulation, store: StoreId, moment: Option<CrashMoment>) {
     act(sim, Action::CrashAt { store, moment });
 }
 
-fn crash_status(sim: &mut Sim, id: StoreId) -> (ProcessStatus, Option<CrashMoment>) {
+fn crash_status(sim: &mut Simulation, id: StoreId) -> (ProcessStatus, Option<CrashMoment>) {
     let mut stores = frame(sim).stores.into_iter();
     let store = stores.find(|store| store.id == id).expect("no store");
     (store.status, store.crashes_at)
 }
 
 /// Restarts a crashed store in isolation, so that its state comes only from disk.
-fn start_isolated(sim: &mut Sim, store: StoreId) {
+fn start_isolated(sim: &mut Simulation, store: StoreId) {
     assert_eq!(crash_status(sim, store), (ProcessStatus::Crashed, None));
     isolate(sim, &[store]);
     start_store(sim, store);
     sim.run_ms(100);
 }
 
-fn two_followers(sim: &Sim, leader: StoreId) -> [StoreId; 2] {
+fn two_followers(sim: &Simulation, leader: StoreId) -> [StoreId; 2] {
     let mut others = store_ids(sim).into_iter().filter(|id| *id != leader);
     [(); 2].map(|()| others.next().expect("no follower"))
 }

@@ -1,15 +1,15 @@
 //! The scheduler's automatic steps never cost a region its quorum.
 
-use cluster::simulator::SimulationConfig;
+use cluster::simulator::{Simulation, SimulationConfig};
 use frames::action::Action;
 use types::{id::StoreId, scheduler::OperatorRequest, settings::Settings};
 
 use crate::support::{
-    Sim, act, change_setting, crash, frame, send_admin_command, split_command, store, write,
+    act, change_setting, crash, frame, send_admin_command, split_command, store, write,
 };
 
 /// Five stores, of which S1 to S3 have a replica.
-fn cluster() -> Sim {
+fn cluster() -> Simulation {
     let mut config = SimulationConfig::without_faults(1);
     config.cluster.settings = Settings {
         stores: 5,
@@ -19,7 +19,7 @@ fn cluster() -> Sim {
         store_down_ms: 10_000,
         ..config.cluster.settings
     };
-    let mut sim = Sim::new(config);
+    let mut sim = Simulation::new(config);
     sim.conductor_mut().enable_invariant_checks();
     write(&mut sim, "a", "1");
     sim.run_ms(1_000);
@@ -27,7 +27,7 @@ fn cluster() -> Sim {
 }
 
 /// Runs for `ms`, and asserts that every region has a quorum throughout.
-fn run_with_quorum(sim: &mut Sim, ms: u64) {
+fn run_with_quorum(sim: &mut Simulation, ms: u64) {
     for _ in 0..ms / 100 {
         sim.run_ms(100);
         assert_eq!(frame(sim).outages, [], "at {}", sim.conductor().now());
@@ -35,7 +35,7 @@ fn run_with_quorum(sim: &mut Sim, ms: u64) {
     assert_eq!(sim.conductor().violation(), None);
 }
 
-fn member_stores(sim: &mut Sim) -> Vec<StoreId> {
+fn member_stores(sim: &mut Simulation) -> Vec<StoreId> {
     frame(sim).region.peers.iter().map(|peer| peer.store).collect()
 }
 

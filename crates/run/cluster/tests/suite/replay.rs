@@ -1,7 +1,7 @@
 use cluster::{
     Recording, RecordingError,
     replay::{Divergence, replay},
-    simulator::{HostConfig, SimulationConfig},
+    simulator::{HostConfig, Simulation, SimulationConfig},
 };
 use frames::action::Action;
 use types::{
@@ -11,14 +11,14 @@ use types::{
 };
 
 use crate::support::{
-    Sim, check_replay, cluster_with_leader, crash, seconds, start_store, wait_for_leader, write,
+    check_replay, cluster_with_leader, crash, seconds, start_store, wait_for_leader, write,
 };
 
-fn run_random_cluster(seed: u64, host: HostConfig) -> Sim {
+fn run_random_cluster(seed: u64, host: HostConfig) -> Simulation {
     let until = seconds(10);
     let mut config = soak::random_config(seed, until);
     config.host = host;
-    let mut sim = Sim::new(config);
+    let mut sim = Simulation::new(config);
     sim.run_until(until);
     sim
 }
@@ -57,7 +57,7 @@ fn reading_frames_and_recording_does_not_change_run() {
     for seed in 0..10 {
         let unobserved = run_random_cluster(seed, HostConfig::new(seed));
         let until = seconds(10);
-        let mut sim = Sim::new(soak::random_config(seed, until));
+        let mut sim = Simulation::new(soak::random_config(seed, until));
         for half in 1..=20 {
             sim.run_until(types::time::VirtualTime::new(half * 500_000));
             sim.recording();
@@ -72,7 +72,7 @@ fn reading_frames_and_recording_does_not_change_run() {
 fn recording_taken_at_any_time_can_be_replayed() {
     let mut config = soak::random_config(5, seconds(10));
     config.host = HostConfig::unreliable(5);
-    let mut sim = Sim::new(config);
+    let mut sim = Simulation::new(config);
     for moment in 1..40 {
         sim.run_until(types::time::VirtualTime::new(moment * 123_457));
         check_replay(&mut sim);
@@ -85,7 +85,7 @@ fn every_segment_can_be_replayed_after_reload() {
         let mut config = SimulationConfig::without_faults(seed);
         config.host = HostConfig::unreliable(seed);
         config.host.crashes_permille = 0;
-        let mut sim = Sim::new(config);
+        let mut sim = Simulation::new(config);
         let leader = wait_for_leader(&mut sim, &[]);
         write(&mut sim, "key", "value");
         crash(&mut sim, leader);
@@ -122,7 +122,7 @@ fn reload_keeps_partition_and_abandons_operations() {
 #[test]
 fn truncated_recording_is_replayed_up_to_last_complete_chunk() {
     let mut sim = run_random_cluster(3, HostConfig::unreliable(3));
-    let mut chunked = Sim::new({
+    let mut chunked = Simulation::new({
         let mut config = soak::random_config(3, seconds(10));
         config.host = HostConfig::unreliable(3);
         config

@@ -3,12 +3,12 @@
 use cluster::{
     Conductor, MemoryHost, Recording, RuleRegistries, Server,
     replay::{Continuation, Continued, Goal, Playback, replay},
-    simulator::{HostConfig, SimulationConfig},
+    simulator::{HostConfig, Simulation, SimulationConfig},
 };
 use frames::action::Action;
 use types::{id::StoreId, raft::Role, store::Command, time::VirtualTime, view::CrashMoment};
 
-use crate::support::{Sim, cluster_with_leader, crash, seconds, store};
+use crate::support::{cluster_with_leader, crash, seconds, store};
 
 struct Host {
     conductor: Conductor,
@@ -65,7 +65,7 @@ fn resumed_run_makes_progress_and_is_replayable() {
     for seed in 0..24 {
         let mut config = soak::random_config(seed, seconds(4));
         config.host = HostConfig::unreliable(seed);
-        let mut sim = Sim::new(config);
+        let mut sim = Simulation::new(config);
         sim.run_until(VirtualTime::new(2_000_000 + seed * 31_415));
         if seed % 3 == 0 {
             sim.reload();
@@ -107,7 +107,7 @@ fn resumed_run_makes_progress_and_is_replayable() {
 
 #[test]
 fn resumed_run_keeps_leader_and_crashed_stores() {
-    let mut sim = Sim::new(SimulationConfig::without_faults(5));
+    let mut sim = Simulation::new(SimulationConfig::without_faults(5));
     sim.run_ms(2_000);
     let command = Command::put("colour", "red");
     let result = sim.act(Action::Submit { command, via: None });

@@ -11,7 +11,7 @@ use raftstore::{CORRECT, RuleRegistry, Rules};
 use types::{ENGINE_VERSION, id::StoreId, raft::Role, time::VirtualTime};
 
 use crate::support::{
-    Sim, act, change_setting, crash, frame, peer, seconds, start_store, store, store_ids,
+    act, change_setting, crash, frame, peer, seconds, start_store, store, store_ids,
 };
 
 /// Faulty Raft rules under which a candidate wins an election with a single vote.
@@ -28,19 +28,19 @@ static ONE_VOTE_WINS: Rules = Rules {
 const REGISTRY: RuleRegistry =
     RuleRegistry::new(|name| (name == "one_vote").then_some(&ONE_VOTE_WINS));
 
-fn set_injected_bug(sim: &mut Sim, store: StoreId, name: Option<&str>) {
+fn set_injected_bug(sim: &mut Simulation, store: StoreId, name: Option<&str>) {
     let name = name.map(str::to_owned);
     act(sim, Action::Rule { store, name });
 }
 
-fn cluster_with_invariant_checks(config: SimulationConfig) -> Sim {
+fn cluster_with_invariant_checks(config: SimulationConfig) -> Simulation {
     let mut sim = Simulation::with_registries(config, REGISTRY);
     sim.conductor_mut().enable_invariant_checks();
     sim
 }
 
 /// Returns the name of the injected bug that each store last reported as active.
-fn active_injected_bugs(sim: &mut Sim) -> Vec<Option<String>> {
+fn active_injected_bugs(sim: &mut Simulation) -> Vec<Option<String>> {
     let stores = frame(sim).stores.into_iter();
     stores.map(|store| store.rules_in_force).collect()
 }

@@ -3,7 +3,7 @@
 use cluster::{
     Recording, RuleRegistries,
     replay::{Continuation, Divergence, Goal, Playback, SeekError, SegmentEnd, replay},
-    simulator::{HostConfig, SimulationConfig},
+    simulator::{HostConfig, Simulation, SimulationConfig},
 };
 use frames::{
     FactFrame, Frame,
@@ -19,9 +19,9 @@ use types::{
     view::FactBody,
 };
 
-use crate::support::{Sim, crash, seconds, store};
+use crate::support::{crash, seconds, store};
 
-pub(crate) fn new_playback(sim: &mut Sim) -> Playback {
+pub(crate) fn new_playback(sim: &mut Simulation) -> Playback {
     let recording = Recording::decode(sim.recording()).expect("invalid recording");
     Playback::new(recording, RuleRegistries::default())
 }
@@ -39,7 +39,7 @@ fn seek_reproduces_original_hashes() {
         let until = seconds(6);
         let mut config = soak::random_config(seed, until);
         config.host = HostConfig::unreliable(seed);
-        let mut sim = Sim::new(config);
+        let mut sim = Simulation::new(config);
         let mut ends: Vec<SegmentEnd> = Vec::new();
         for moment in 1..=20 {
             sim.run_until(VirtualTime::new(moment * 271_828));
@@ -64,7 +64,7 @@ fn seek_reproduces_original_hashes() {
 #[test]
 fn seek_to_mid_round_event_stops_at_round_end() {
     let until = seconds(3);
-    let mut sim = Sim::new(soak::random_config(2, until));
+    let mut sim = Simulation::new(soak::random_config(2, until));
     sim.run_until(until);
     let mut playback = new_playback(&mut sim);
     let last = sim.conductor().event();
@@ -82,7 +82,7 @@ fn seek_to_mid_round_event_stops_at_round_end() {
 
 #[test]
 fn seek_to_unknown_event_fails() {
-    let mut sim = Sim::new(SimulationConfig::without_faults(5));
+    let mut sim = Simulation::new(SimulationConfig::without_faults(5));
     sim.run_ms(500);
     let mut playback = new_playback(&mut sim);
     let last = sim.conductor().event();
@@ -98,7 +98,7 @@ fn stepping_back_mirrors_stepping_forward() {
         let until = seconds(6);
         let mut config = soak::random_config(seed, until);
         config.host = HostConfig::unreliable(seed);
-        let mut sim = Sim::new(config);
+        let mut sim = Simulation::new(config);
         sim.run_until(seconds(3));
         sim.reload();
         sim.run_until(until);
@@ -125,7 +125,7 @@ fn stepping_back_mirrors_stepping_forward() {
 
 #[test]
 fn seek_by_time_includes_events_up_to_that_time() {
-    let mut sim = Sim::new(SimulationConfig::without_faults(5));
+    let mut sim = Simulation::new(SimulationConfig::without_faults(5));
     sim.run_ms(2_000);
     let early = sim.segment_end();
     crash(&mut sim, store(1));
@@ -145,7 +145,7 @@ fn seek_by_time_includes_events_up_to_that_time() {
 }
 
 /// The store that leads region 1.
-fn leader(sim: &Sim) -> StoreId {
+fn leader(sim: &Simulation) -> StoreId {
     let mut stores = (1..=5).map(store);
     let leads = |id: &StoreId| {
         let node = sim.node(*id).and_then(|node| node.store());
@@ -160,7 +160,7 @@ fn playback_with_appended_chunks_matches_fresh_playback() {
         let until = seconds(8);
         let mut config = soak::random_config(seed, until);
         config.host = HostConfig::unreliable(seed);
-        let mut sim = Sim::new(config);
+        let mut sim = Simulation::new(config);
         sim.run_ms(3_000);
         let mut followed = new_playback(&mut sim);
         let end = Goal::Time(VirtualTime::new(u64::MAX >> 12));
@@ -190,7 +190,7 @@ fn playback_with_appended_chunks_matches_fresh_playback() {
 
 #[test]
 fn divergence_is_detected_after_discarding_checked_hashes() {
-    let mut sim = Sim::new(soak::random_config(2, seconds(4)));
+    let mut sim = Simulation::new(soak::random_config(2, seconds(4)));
     sim.run_ms(4_000);
     let mut recording = Recording::decode(sim.recording()).expect("invalid recording");
     let last = recording.segments[0].outputs.last_mut().expect("no outputs");
@@ -213,7 +213,7 @@ fn divergence_is_detected_after_discarding_checked_hashes() {
 #[test]
 fn share_link_is_short_and_restores_position() {
     for seed in 0..5 {
-        let mut sim = Sim::new(SimulationConfig::without_faults(seed));
+        let mut sim = Simulation::new(SimulationConfig::without_faults(seed));
         sim.run_ms(2_000);
         let first = leader(&sim);
         crash(&mut sim, first);
@@ -267,8 +267,8 @@ fn is_granted_vote(fact: &FactFrame) -> bool {
 }
 
 /// Runs a cluster with store crashes, and also reloads it if `reloads` is set.
-fn run_with_crashes(seed: u64, reloads: bool) -> Sim {
-    let mut sim = Sim::new(SimulationConfig::without_faults(seed));
+fn run_with_crashes(seed: u64, reloads: bool) -> Simulation {
+    let mut sim = Simulation::new(SimulationConfig::without_faults(seed));
     for round in 0..4 {
         sim.run_ms(1_000);
         let command = Command::put("key", "value");

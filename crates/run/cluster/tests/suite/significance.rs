@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use cluster::simulator::SimulationConfig;
+use cluster::simulator::{Simulation, SimulationConfig};
 use frames::{MessageDetail, MessageFrame, Significance, action::Action};
 use types::{
     id::StoreId,
@@ -10,13 +10,13 @@ use types::{
     store::ReadMode,
 };
 
-use crate::support::{Sim, act, crash, frame, get, isolate, put, submit, wait_for_leader, write};
+use crate::support::{act, crash, frame, get, isolate, put, submit, wait_for_leader, write};
 
-fn quiet_cluster(preset: Preset, read_mode: ReadMode) -> (Sim, StoreId) {
+fn quiet_cluster(preset: Preset, read_mode: ReadMode) -> (Simulation, StoreId) {
     let mut config = SimulationConfig::without_faults(1);
     config.cluster.settings.preset = preset;
     config.cluster.settings.read_mode = read_mode;
-    let mut sim = Sim::new(config);
+    let mut sim = Simulation::new(config);
     let leader = wait_for_leader(&mut sim, &[]);
     write(&mut sim, "a", "1");
     sim.run_ms(1_000);
@@ -24,7 +24,7 @@ fn quiet_cluster(preset: Preset, read_mode: ReadMode) -> (Sim, StoreId) {
 }
 
 /// The messages of the next 400 ms that are not routine, whether they arrive or not.
-fn notable_messages(sim: &mut Sim) -> Vec<MessageFrame> {
+fn notable_messages(sim: &mut Simulation) -> Vec<MessageFrame> {
     let start = frame(sim).now;
     sim.run_ms(400);
     let end = frame(sim);

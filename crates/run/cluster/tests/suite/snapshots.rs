@@ -2,21 +2,21 @@
 
 use std::collections::BTreeSet;
 
-use cluster::simulator::{CrashPoint, SimulationConfig};
+use cluster::simulator::{CrashPoint, Simulation, SimulationConfig};
 use faults::FaultKind;
 use frames::{MessageDetail, action::Action};
 use types::{id::StoreId, raft::MessageKind, settings::Settings, view::SnapshotState};
 
 use crate::support::{
-    Sim, act, change_setting, check_replay, frame, isolate, peer, store, store_ids,
-    wait_for_leader, write,
+    act, change_setting, check_replay, frame, isolate, peer, store, store_ids, wait_for_leader,
+    write,
 };
 
 const KEY_COUNT: u64 = 40;
 
 /// Creates a three-store cluster in which S3 was partitioned while the other stores accepted writes
 /// and compacted their logs.
-fn cluster_with_lagging_store(seed: u64, change: impl FnOnce(&mut Settings)) -> Sim {
+fn cluster_with_lagging_store(seed: u64, change: impl FnOnce(&mut Settings)) -> Simulation {
     let mut config = SimulationConfig::without_faults(seed);
     let settings = &mut config.cluster.settings;
     *settings = Settings {
@@ -27,7 +27,7 @@ fn cluster_with_lagging_store(seed: u64, change: impl FnOnce(&mut Settings)) -> 
         ..Settings::default()
     };
     change(settings);
-    let mut sim = Sim::new(config);
+    let mut sim = Simulation::new(config);
     wait_for_leader(&mut sim, &[]);
     isolate(&mut sim, &[store(3)]);
     wait_for_leader(&mut sim, &[store(3)]);
@@ -38,13 +38,13 @@ fn cluster_with_lagging_store(seed: u64, change: impl FnOnce(&mut Settings)) -> 
     sim
 }
 
-fn has_all_keys(sim: &Sim, id: StoreId) -> bool {
+fn has_all_keys(sim: &Simulation, id: StoreId) -> bool {
     let is_up = sim.conductor().running_stores().iter().any(|(running, _)| *running == id);
     is_up && peer(sim, id).data_len >= KEY_COUNT && peer(sim, id).snapshot == SnapshotState::Idle
 }
 
-fn assert_catches_up(sim: &mut Sim) {
-    let done = |sim: &mut Sim| has_all_keys(sim, store(3));
+fn assert_catches_up(sim: &mut Simulation) {
+    let done = |sim: &mut Simulation| has_all_keys(sim, store(3));
     assert!(sim.run_until_condition(60_000, done), "{:?}", frame(sim).stores);
 }
 
@@ -115,7 +115,7 @@ fn snapshot_survives_crash_during_install() {
         let mut sim = cluster_with_lagging_store(seed, |_| {});
         sim.crash_at(store(3), CrashPoint::InSnapshotInstall);
         act(&mut sim, Action::Heal);
-        let is_down = |sim: &mut Sim| sim.node(store(3)).is_none();
+        let is_down = |sim: &mut Simulation| sim.node(store(3)).is_none();
         assert!(sim.run_until_condition(30_000, is_down), "seed {seed}");
         assert_eq!(sim.counts().crashes_in_snapshot_install, 1);
         // S3 has already persisted the snapshot, so it must recover even while isolated.

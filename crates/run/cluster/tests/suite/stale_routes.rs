@@ -1,18 +1,19 @@
 //! Tests that a client reaches every region with a quorum, even with a stale route cache.
 
+use cluster::simulator::Simulation;
 use frames::{OperationState, action::Action};
 use types::{id::StoreId, raft::Role};
 
 use crate::{
     admin::{change_voters_command, five_store_cluster},
     support::{
-        Sim, act, change_setting, crash, frame, isolate, operation_state, put, send_admin_command,
+        act, change_setting, crash, frame, isolate, operation_state, put, send_admin_command,
         split_command, store, submit,
     },
 };
 
 /// Returns the number of attempts until a write to `key` is acknowledged.
-fn count_write_attempts(sim: &mut Sim, key: &str) -> u32 {
+fn count_write_attempts(sim: &mut Simulation, key: &str) -> u32 {
     let is_acknowledged = |_: &u32| {
         let id = submit(sim, put(key, "v"), None);
         sim.run_ms(4_000);
@@ -23,7 +24,7 @@ fn count_write_attempts(sim: &mut Sim, key: &str) -> u32 {
 
 /// Asks the leader to change the voters to `to`, and waits for the change. The `stale` stores are
 /// skipped when looking for the leader.
-fn move_region(sim: &mut Sim, stale: &[StoreId], to: &[u64]) {
+fn move_region(sim: &mut Simulation, stale: &[StoreId], to: &[u64]) {
     sim.run_ms(3_000);
     let stores = frame(sim).stores.into_iter();
     let mut leaders =

@@ -1,12 +1,13 @@
+use cluster::simulator::Simulation;
 use frames::{OperationState, ProcessStatus};
 use types::id::StoreId;
 
 use crate::support::{
-    Sim, check_agreement, check_replay, cluster_with_leader, converge, crash, frame,
-    operation_state, peer, start_store, submit, wait_for_leader, write,
+    check_agreement, check_replay, cluster_with_leader, converge, crash, frame, operation_state,
+    peer, start_store, submit, wait_for_leader, write,
 };
 
-fn process_status(sim: &mut Sim, id: StoreId) -> ProcessStatus {
+fn process_status(sim: &mut Simulation, id: StoreId) -> ProcessStatus {
     let frame = frame(sim);
     let store = frame.stores.into_iter().find(|store| store.id == id);
     store.expect("store not in frame").status

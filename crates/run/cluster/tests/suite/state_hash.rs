@@ -2,16 +2,16 @@
 
 use cluster::{
     WorkloadPlan,
-    simulator::{CrashPoint, SimulationConfig},
+    simulator::{CrashPoint, Simulation, SimulationConfig},
 };
 use frames::action::{Action, MessageAction};
 
 use crate::support::{
-    Sim, act, change_setting, crash, frame, put, seconds, store, submit, wait_for_leader,
+    act, change_setting, crash, frame, put, seconds, store, submit, wait_for_leader,
 };
 
 /// The name of a part of the state, and a function that modifies that part.
-type Change = (&'static str, fn(&mut Sim));
+type Change = (&'static str, fn(&mut Simulation));
 
 const STATE_CHANGES: [Change; 9] = [
     ("settings", |sim| change_setting(sim, "latency_ms_max", 77)),
@@ -23,7 +23,7 @@ const STATE_CHANGES: [Change; 9] = [
         act(sim, Action::Pause { store: store(2) });
     }),
     ("host", |sim| sim.crash_at(store(2), CrashPoint::AfterWrite)),
-    ("script", Sim::end_faults),
+    ("script", Simulation::end_faults),
     ("disk", |sim| {
         let (store, nth) = (store(5), 3);
         act(sim, Action::CorruptRow { store, nth });
@@ -48,7 +48,7 @@ fn state_hash_covers_every_part_of_simulation() {
     let mut config = SimulationConfig::without_faults(3);
     config.script = vec![(seconds(60), Action::Heal.into())];
     config.cluster.workload = Some(WorkloadPlan::default());
-    let mut sim = Sim::new(config);
+    let mut sim = Simulation::new(config);
     wait_for_leader(&mut sim, &[]);
     crash(&mut sim, store(5));
     assert!(sim.run_until_condition(1_000, |sim| !frame(sim).messages.is_empty()));

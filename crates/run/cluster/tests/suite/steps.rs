@@ -1,6 +1,9 @@
 use std::sync::Arc;
 
-use cluster::{ClusterConfig, Conductor, HostEffect, Next, StoreRequest, simulator::HostConfig};
+use cluster::{
+    ClusterConfig, Conductor, HostEffect, Next, StoreRequest,
+    simulator::{HostConfig, Simulation},
+};
 use frames::PendingIo;
 use types::{
     id::{StoreId, WriteSeq},
@@ -10,7 +13,7 @@ use types::{
     view::FactBody,
 };
 
-use crate::support::{Sim, check_replay, cluster_with_leader, frame, put, seconds, submit};
+use crate::support::{check_replay, cluster_with_leader, frame, put, seconds, submit};
 
 #[test]
 fn step_processes_exactly_one_event() {
@@ -50,7 +53,7 @@ fn hashes_do_not_change_unless_events_are_processed() {
     let until = seconds(5);
     let mut config = soak::random_config(9, until);
     config.host = HostConfig::unreliable(9);
-    let mut sim = Sim::new(config);
+    let mut sim = Simulation::new(config);
     sim.run_until(until);
     let end = sim.segment_end();
     sim.conductor_mut().frame();

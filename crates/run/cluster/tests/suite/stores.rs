@@ -1,6 +1,6 @@
 //! Tests of adding and removing stores in a running cluster.
 
-use cluster::simulator::SimulationConfig;
+use cluster::simulator::{Simulation, SimulationConfig};
 use frames::{
     ProcessStatus,
     action::{Action, ActionError, ActionOutcome, MAX_STORES},
@@ -12,27 +12,27 @@ use types::{
 };
 
 use crate::support::{
-    Sim, act, change_setting, check_replay, cluster_with_leader, frame, isolate, read, store, write,
+    act, change_setting, check_replay, cluster_with_leader, frame, isolate, read, store, write,
 };
 
 /// Creates a four-store cluster with three replicas and a scheduler.
-fn four_store_cluster(seed: u64) -> Sim {
+fn four_store_cluster(seed: u64) -> Simulation {
     cluster_with_stores(4, seed)
 }
 
 /// Creates a cluster of `stores` stores with three replicas and a scheduler.
-fn cluster_with_stores(stores: u64, seed: u64) -> Sim {
+fn cluster_with_stores(stores: u64, seed: u64) -> Simulation {
     let mut config = SimulationConfig::without_faults(seed);
     let settings = &mut config.cluster.settings;
     (settings.stores, settings.replicas, settings.scheduler) = (stores, 3, true);
-    let mut sim = Sim::new(config);
+    let mut sim = Simulation::new(config);
     wait_for_live_leader(&mut sim);
     sim
 }
 
 /// Runs until a live store leads the first region.
-fn wait_for_live_leader(sim: &mut Sim) -> StoreId {
-    let leads = |sim: &mut Sim| {
+fn wait_for_live_leader(sim: &mut Simulation) -> StoreId {
+    let leads = |sim: &mut Simulation| {
         let mut stores = frame(sim).stores.into_iter();
         let found =
             stores.find(|store| store.role == Role::Leader && store.status == ProcessStatus::Up);
@@ -42,7 +42,7 @@ fn wait_for_live_leader(sim: &mut Sim) -> StoreId {
     leads(sim).expect("condition was met")
 }
 
-fn add_store(sim: &mut Sim) -> StoreId {
+fn add_store(sim: &mut Simulation) -> StoreId {
     match sim.act(Action::AddStore) {
         Ok(ActionOutcome::StoreAssigned(store)) => store,
         other => panic!("no store was added: {other:?}"),
@@ -50,14 +50,14 @@ fn add_store(sim: &mut Sim) -> StoreId {
 }
 
 /// The stores with a peer of the first region.
-fn member_stores(sim: &mut Sim) -> Vec<StoreId> {
+fn member_stores(sim: &mut Simulation) -> Vec<StoreId> {
     let peers = frame(sim).region.peers;
     let mut stores: Vec<StoreId> = peers.iter().map(|peer| peer.store).collect();
     stores.sort_unstable();
     stores
 }
 
-fn wait_for_members(sim: &mut Sim, wanted: impl Fn(&[StoreId]) -> bool) {
+fn wait_for_members(sim: &mut Simulation, wanted: impl Fn(&[StoreId]) -> bool) {
     let reached = sim.run_until_condition(60_000, |sim| wanted(&member_stores(sim)));
     assert!(reached, "the region is on {:?}", member_stores(sim));
 }
@@ -139,8 +139,9 @@ fn partition_groups_track_added_and_removed_stores() {
     assert_eq!(shown.cut, Vec::<Vec<StoreId>>::new());
     assert_eq!(shown.blocked, [(store(2), store(3))]);
     sim.run_ms(500);
-    let last_store =
-        |sim: &mut Sim| frame(sim).stores.last().map(|store| (store.id, store.status.clone()));
+    let last_store = |sim: &mut Simulation| {
+        frame(sim).stores.last().map(|store| (store.id, store.status.clone()))
+    };
     assert_eq!(last_store(&mut sim), Some((added, ProcessStatus::Up)));
     sim.reload();
     sim.run_ms(500);
@@ -163,7 +164,7 @@ fn region_survives_removal_of_leader_store() {
 }
 
 /// Returns the number of peers on a store.
-fn peer_count(sim: &Sim, id: StoreId) -> usize {
+fn peer_count(sim: &Simulation, id: StoreId) -> usize {
     let node = sim.node(id).and_then(|node| node.store());
     node.expect("node is down").view().peers.len()
 }
@@ -197,7 +198,7 @@ fn stale_peer_learns_of_removal_via_scheduler() {
         act(&mut sim, Action::Heal);
         // All members that the stale peer knows of have left the region. The peer gets the current
         // members from the scheduler, and they notify it of its removal.
-        let is_removed = |sim: &mut Sim| peer_count(sim, removed) == 0;
+        let is_removed = |sim: &mut Simulation| peer_count(sim, removed) == 0;
         assert!(
             sim.run_until_condition(20_000, is_removed),
             "seed {seed}: stale peer was not removed"

@@ -1,5 +1,6 @@
 //! Frames describe the commands in the logs, merges, and what the scheduler does.
 
+use cluster::simulator::Simulation;
 use frames::{EntrySummary, SchedulerCommandKind, action::Action};
 use types::{
     id::RegionId,
@@ -9,10 +10,10 @@ use types::{
 
 use crate::{
     paper_preset::paper_cluster,
-    support::{Sim, act, frame, send_admin_command, split_command, wait_for_leader, write},
+    support::{act, frame, send_admin_command, split_command, wait_for_leader, write},
 };
 
-fn assert_logs(sim: &mut Sim, expected: &[EntrySummary]) {
+fn assert_logs(sim: &mut Simulation, expected: &[EntrySummary]) {
     for store in frame(sim).stores {
         let log: Vec<_> = store.summaries.into_iter().map(|(_, summary)| summary).collect();
         assert_eq!(log[..expected.len()], *expected, "{}", store.id);

@@ -1,6 +1,6 @@
 //! Requests, repair and balancing work while some peers are unusable.
 
-use cluster::simulator::SimulationConfig;
+use cluster::simulator::{Simulation, SimulationConfig};
 use frames::action::Action;
 use types::{
     admin::{AdminError, AdminState},
@@ -14,8 +14,8 @@ use types::{
 use crate::{
     admin::change_voters_command,
     support::{
-        Sim, act, change_setting, crash, frame, isolate, put, send_admin_command, split_command,
-        store, submit, write,
+        act, change_setting, crash, frame, isolate, put, send_admin_command, split_command, store,
+        submit, write,
     },
 };
 
@@ -23,7 +23,7 @@ const R1: RegionId = RegionId::new(1);
 const S1: StoreId = store(1);
 
 /// Ways to make a store unusable. Only the first two stop its heartbeats to the scheduler.
-const FAULTS: [fn(&mut Sim, StoreId); 5] = [
+const FAULTS: [fn(&mut Simulation, StoreId); 5] = [
     crash,
     |sim, store| act(sim, Action::Pause { store }),
     |sim, store| isolate(sim, &[store]),
@@ -31,19 +31,19 @@ const FAULTS: [fn(&mut Sim, StoreId); 5] = [
     fill_disk,
 ];
 
-fn fill_disk(sim: &mut Sim, store: StoreId) {
+fn fill_disk(sim: &mut Simulation, store: StoreId) {
     act(sim, Action::FillDisk { store, full: true });
 }
 
 /// Starts a cluster with a scheduler and the given settings, led by S1.
-fn cluster(overrides: &[(&str, &str)]) -> Sim {
+fn cluster(overrides: &[(&str, &str)]) -> Simulation {
     let mut settings = Settings { preset: Preset::Raft, scheduler: true, ..Settings::default() };
     for (name, value) in overrides {
         settings.set(name, value).expect("invalid setting");
     }
     let mut config = SimulationConfig::without_faults(1);
     config.cluster.settings = settings;
-    let mut sim = Sim::new(config);
+    let mut sim = Simulation::new(config);
     sim.conductor_mut().enable_invariant_checks();
     sim.run_ms(100);
     send_admin_command(&mut sim, S1, AdminCommand::Campaign);
@@ -51,29 +51,29 @@ fn cluster(overrides: &[(&str, &str)]) -> Sim {
     sim
 }
 
-fn repairing_cluster(more: &[(&str, &str)]) -> Sim {
+fn repairing_cluster(more: &[(&str, &str)]) -> Simulation {
     cluster(&[&[("replicas", "3"), ("repair", "on"), ("store_down_ms", "10000")], more].concat())
 }
 
-fn split(sim: &mut Sim, key: &str) {
+fn split(sim: &mut Simulation, key: &str) {
     send_admin_command(sim, S1, split_command(key));
     sim.run_ms(500);
 }
 
-fn request(sim: &mut Sim, request: OperatorRequest) {
+fn request(sim: &mut Simulation, request: OperatorRequest) {
     act(sim, Action::Operator { request });
 }
 
 /// The state of the last request, once it has ended or `ms` have passed.
-fn result_within(sim: &mut Sim, ms: u64) -> AdminState {
-    let state = |sim: &mut Sim| frame(sim).admin.pop().expect("no request").state;
+fn result_within(sim: &mut Simulation, ms: u64) -> AdminState {
+    let state = |sim: &mut Simulation| frame(sim).admin.pop().expect("no request").state;
     sim.run_until_condition(ms, |sim| state(sim) != AdminState::Pending);
     assert_eq!(sim.conductor().violation(), None);
     state(sim)
 }
 
 /// The stores of each region's peers, sorted.
-fn placement(sim: &mut Sim) -> Vec<Vec<u64>> {
+fn placement(sim: &mut Simulation) -> Vec<Vec<u64>> {
     let mut placement = Vec::new();
     for shown in frame(sim).regions {
         let mut stores: Vec<u64> = shown.region.peers.iter().map(|peer| peer.store.get()).collect();
@@ -210,7 +210,7 @@ fn leader_with_full_disk_hands_over_although_first_choice_crashed() {
 }
 
 /// Starts to add S4 to R1, which it cannot reach.
-fn cluster_with_stuck_learner(repair: &str) -> Sim {
+fn cluster_with_stuck_learner(repair: &str) -> Simulation {
     let mut sim = cluster(&[("replicas", "3"), ("via_learner", "on"), ("repair", repair)]);
     split(&mut sim, "m");
     isolate(&mut sim, &[store(4)]);
@@ -222,8 +222,8 @@ fn cluster_with_stuck_learner(repair: &str) -> Sim {
 
 #[test]
 fn merge_succeeds_after_interrupted_move() {
-    let interruptions: [fn(&mut Sim); 2] =
-        [|sim| send_admin_command(sim, S1, change_voters_command(&[1, 2, 5])), Sim::reload];
+    let interruptions: [fn(&mut Simulation); 2] =
+        [|sim| send_admin_command(sim, S1, change_voters_command(&[1, 2, 5])), Simulation::reload];
     for interrupt in interruptions {
         for repair in ["on", "off"] {
             let mut sim = cluster_with_stuck_learner(repair);
@@ -289,11 +289,11 @@ fn spread(stores: &[u64], occurrences: &[u64]) -> usize {
     counts.clone().max().unwrap_or(0) - counts.min().unwrap_or(0)
 }
 
-fn leaders(sim: &mut Sim) -> Vec<u64> {
+fn leaders(sim: &mut Simulation) -> Vec<u64> {
     frame(sim).regions.iter().map(|shown| shown.leader.expect("no leader").get()).collect()
 }
 
-fn cluster_with_eight_regions(overrides: &[(&str, &str)]) -> Sim {
+fn cluster_with_eight_regions(overrides: &[(&str, &str)]) -> Simulation {
     let mut sim = cluster(overrides);
     for key in ["w", "t", "q", "n", "k", "h", "e"] {
         split(&mut sim, key);

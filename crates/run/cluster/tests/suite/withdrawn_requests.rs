@@ -1,5 +1,6 @@
 //! A request that is reported as failed never takes effect.
 
+use cluster::simulator::Simulation;
 use frames::action::Action;
 use types::{
     admin::{ADMIN_TIMEOUT_MS, AdminState},
@@ -10,16 +11,16 @@ use types::{
 
 use crate::{
     outages::cluster,
-    support::{Sim, act, frame, send_admin_command, split_command},
+    support::{act, frame, send_admin_command, split_command},
 };
 
 const R1: RegionId = RegionId::new(1);
 
-fn last_state(sim: &mut Sim) -> AdminState {
+fn last_state(sim: &mut Simulation) -> AdminState {
     frame(sim).admin.last().expect("no request").state
 }
 
-fn assert_failed_for_good(sim: &mut Sim) {
+fn assert_failed_for_good(sim: &mut Simulation) {
     let state = last_state(sim);
     assert!(matches!(state, AdminState::Failed(_)), "{state:?}");
 }

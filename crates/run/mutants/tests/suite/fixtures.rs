@@ -24,8 +24,6 @@ use types::{
     store::{AdminCommand, AdminRequest, Command},
 };
 
-type Sim = Simulation;
-
 fn fixture_path(name: &str) -> PathBuf {
     let dir = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../tests/fixtures");
     PathBuf::from(dir).join(name)
@@ -54,9 +52,9 @@ fn fixture_config() -> SimulationConfig {
 }
 
 /// Runs a sample of user actions, including a conductor reload.
-fn run_sample_actions() -> Sim {
-    let mut sim = Sim::with_registries(fixture_config(), RULE_REGISTRIES);
-    let act = |sim: &mut Sim, action: Action| {
+fn run_sample_actions() -> Simulation {
+    let mut sim = Simulation::with_registries(fixture_config(), RULE_REGISTRIES);
+    let act = |sim: &mut Simulation, action: Action| {
         sim.act(action).expect("action should be valid");
     };
     sim.run_ms(1_500);
@@ -127,7 +125,7 @@ fn old_saved_cluster_resumes_to_same_hashes() {
     });
     let saved = SavedCluster::decode(&bytes).expect("failed to decode saved cluster");
     assert!(saved.encode() == bytes, "encoding should round-trip");
-    let mut sim = Sim::with_registries(fixture_config(), RULE_REGISTRIES);
+    let mut sim = Simulation::with_registries(fixture_config(), RULE_REGISTRIES);
     sim.reload_from(saved);
     sim.run_ms(3_000);
     let found = format_hashes(&[sim.segment_end()]);

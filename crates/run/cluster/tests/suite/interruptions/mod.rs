@@ -20,7 +20,7 @@ use types::{
     store::{AdminCommand, AdminRequest},
 };
 
-use crate::support::{Sim, act, crash, frame, isolate, start_store, store, write};
+use crate::support::{act, crash, frame, isolate, start_store, store, write};
 
 const R1: RegionId = RegionId::new(1);
 const SCHEDULER: StoreId = StoreId::SCHEDULER;
@@ -30,7 +30,7 @@ const MAX_RUNNING_MS: u64 = 3_000;
 
 #[derive(Clone)]
 struct Run {
-    sim: Sim,
+    sim: Simulation,
     oracle: RequestOracle,
 }
 

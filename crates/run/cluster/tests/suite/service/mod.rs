@@ -5,9 +5,9 @@ mod slow_snapshot;
 
 use std::ops::Range;
 
-use cluster::simulator::SimulationConfig;
+use cluster::simulator::{Simulation, SimulationConfig};
 use scenarios::{
-    Missed, Sim, SplitBy, fill_leader_disk, leader, limit_leader_to_one_follower,
+    Missed, SplitBy, fill_leader_disk, leader, limit_leader_to_one_follower,
     restart_over_slow_links, split_during_move,
 };
 use types::{settings::TABLE, time::VirtualTime};
@@ -196,7 +196,7 @@ fn leader_is_elected_unless_settings_trigger_warning() {
         }
         unwarned += 1;
         let settings = *settings;
-        let mut sim = Sim::new(config);
+        let mut sim = Simulation::new(config);
         sim.conductor_mut().stop_recording();
         let mut has_leader = false;
         while !has_leader && sim.conductor().now() < VirtualTime::new(60_000_000) {

@@ -17,14 +17,12 @@ use types::{
     view::PeerView,
 };
 
-pub(crate) type Sim = Simulation;
-
 /// How long a run waits for an expected event, in virtual milliseconds.
 pub(crate) const TIMEOUT_MS: u64 = 300_000;
 const MINUTE_MS: u64 = 60_000;
 
 /// A cluster with default settings, except for `overrides`.
-pub(crate) fn new_cluster(seed: u64, overrides: &[(&str, &str)]) -> Sim {
+pub(crate) fn new_cluster(seed: u64, overrides: &[(&str, &str)]) -> Simulation {
     cluster_with_workload(seed, overrides, None)
 }
 
@@ -32,42 +30,42 @@ fn cluster_with_workload(
     seed: u64,
     overrides: &[(&str, &str)],
     workload: Option<WorkloadPlan>,
-) -> Sim {
+) -> Simulation {
     let mut config = SimulationConfig::without_faults(seed);
     for (name, value) in overrides {
         let settings: &mut Settings = &mut config.cluster.settings;
         settings.set(name, value).expect("invalid setting");
     }
     config.cluster.workload = workload;
-    let mut sim = Sim::new(config);
+    let mut sim = Simulation::new(config);
     sim.conductor_mut().stop_recording();
     sim
 }
 
-pub(crate) fn act(sim: &mut Sim, action: Action) {
+pub(crate) fn act(sim: &mut Simulation, action: Action) {
     let text = format!("{action:?}");
     assert_eq!(sim.act(action), Ok(ActionOutcome::Done), "{text}");
 }
 
-pub(crate) fn change_setting(sim: &mut Sim, name: &str, value: u64) {
+pub(crate) fn change_setting(sim: &mut Simulation, name: &str, value: u64) {
     let name = name.to_owned();
     act(sim, Action::Set { name, value });
 }
 
 /// Returns the first region's peer on store `id`, if that store is running.
-pub(crate) fn first_region_peer(sim: &Sim, id: StoreId) -> Option<PeerView> {
+pub(crate) fn first_region_peer(sim: &Simulation, id: StoreId) -> Option<PeerView> {
     let store = sim.node(id)?.store()?;
     store.view().peers.into_iter().next()
 }
 
-fn running_store_ids(sim: &Sim) -> Vec<StoreId> {
+fn running_store_ids(sim: &Simulation) -> Vec<StoreId> {
     let running = sim.conductor().running_stores().into_iter().map(|(id, _)| id);
     running.filter(|id| *id != StoreId::SCHEDULER).collect()
 }
 
 /// The running store that is the leader of the first region. If there are several, returns the one
 /// with the highest term.
-pub(crate) fn leader(sim: &Sim) -> Option<StoreId> {
+pub(crate) fn leader(sim: &Simulation) -> Option<StoreId> {
     let leads = running_store_ids(sim).into_iter().filter_map(|id| {
         let view = first_region_peer(sim, id)?;
         (view.role == Role::Leader).then_some((view.hard_state.term, id))
@@ -75,19 +73,19 @@ pub(crate) fn leader(sim: &Sim) -> Option<StoreId> {
     leads.max().map(|(_, id)| id)
 }
 
-pub(crate) fn wait_for_leader(sim: &mut Sim) -> StoreId {
+pub(crate) fn wait_for_leader(sim: &mut Simulation) -> StoreId {
     assert!(sim.run_until_condition(10_000, |sim| leader(sim).is_some()));
     leader(sim).expect("condition was met")
 }
 
-fn submit(sim: &mut Sim, command: Command) -> OperationId {
+fn submit(sim: &mut Simulation, command: Command) -> OperationId {
     match sim.act(Action::Submit { command, via: None }) {
         Ok(ActionOutcome::Submitted(id)) => id,
         other => panic!("command was rejected: {other:?}"),
     }
 }
 
-fn operation_state(sim: &mut Sim, id: OperationId) -> OperationState {
+fn operation_state(sim: &mut Simulation, id: OperationId) -> OperationState {
     let operations = sim.conductor_mut().frame().operations;
     let operation = operations.into_iter().find(|operation| operation.id == id);
     operation.expect("operation not in frame").state
@@ -96,16 +94,16 @@ fn operation_state(sim: &mut Sim, id: OperationId) -> OperationState {
 /// Repeats a write of `bytes` bytes until it is acknowledged. Returns the virtual milliseconds that
 /// this took, or `None` after `timeout_ms`.
 pub(crate) fn write_until_acknowledged(
-    sim: &mut Sim,
+    sim: &mut Simulation,
     key: &str,
     bytes: usize,
     timeout_ms: u64,
 ) -> Option<u64> {
     let start = sim.conductor().now();
-    let elapsed_ms = |sim: &Sim| sim.conductor().now().since(start) / 1_000;
+    let elapsed_ms = |sim: &Simulation| sim.conductor().now().since(start) / 1_000;
     while elapsed_ms(sim) < timeout_ms {
         let id = submit(sim, Command::put(key.to_owned(), vec![b'x'; bytes]));
-        let settled = |sim: &mut Sim| operation_state(sim, id) != OperationState::Open;
+        let settled = |sim: &mut Simulation| operation_state(sim, id) != OperationState::Open;
         sim.run_until_condition(timeout_ms - elapsed_ms(sim), settled);
         if matches!(operation_state(sim, id), OperationState::Done { .. }) {
             return Some(elapsed_ms(sim));
@@ -115,7 +113,7 @@ pub(crate) fn write_until_acknowledged(
 }
 
 /// Counts the workload's acknowledged writes since the last call.
-fn take_acknowledged_write_count(sim: &mut Sim) -> u64 {
+fn take_acknowledged_write_count(sim: &mut Simulation) -> u64 {
     let history = sim.conductor_mut().take_history();
     let mut open = std::collections::BTreeSet::new();
     let mut writes = 0;
@@ -178,15 +176,16 @@ pub(crate) fn restart_over_slow_links(
     let goal = running_store_ids(&sim).into_iter().filter_map(|id| first_region_peer(&sim, id));
     let goal = goal.map(|view| view.hard_state.commit).max();
     let goal = goal.unwrap_or(LogIndex::ZERO);
-    let term = |sim: &Sim| -> Term {
+    let term = |sim: &Simulation| -> Term {
         let views = running_store_ids(sim).into_iter().filter_map(|id| first_region_peer(sim, id));
         let terms = views.map(|view| view.hard_state.term);
         terms.max().unwrap_or(Term::ZERO)
     };
     let first = term(&sim);
     take_acknowledged_write_count(&mut sim);
-    let is_caught_up =
-        |sim: &mut Sim| first_region_peer(sim, store).is_some_and(|view| view.applied >= goal);
+    let is_caught_up = |sim: &mut Simulation| {
+        first_region_peer(sim, store).is_some_and(|view| view.applied >= goal)
+    };
     let mut caught_up_ms = None;
     if sim.run_until_condition(MINUTE_MS, is_caught_up) {
         caught_up_ms = Some(sim.conductor().now().since(start) / 1_000);

@@ -2,6 +2,7 @@
 
 use std::fmt;
 
+use cluster::simulator::Simulation;
 use frames::{
     OperationState,
     action::{Action, ActionOutcome},
@@ -19,7 +20,7 @@ use types::{
 
 use super::{
     random_below,
-    scenarios::{Sim, act, new_cluster, wait_for_leader},
+    scenarios::{act, new_cluster, wait_for_leader},
 };
 
 /// Number and size of the values that the follower misses.
@@ -90,20 +91,20 @@ impl fmt::Display for TransferResult {
 }
 
 /// The peers of a running store.
-fn peers(sim: &Sim, id: StoreId) -> Vec<PeerView> {
+fn peers(sim: &Simulation, id: StoreId) -> Vec<PeerView> {
     let store = sim.node(id).and_then(|node| node.store());
     store.map_or_else(Vec::new, |store| store.view().peers)
 }
 
 /// Returns the commit index of each region led by `leader`.
-fn commit_indexes(sim: &Sim, leader: StoreId) -> Vec<(RegionId, LogIndex)> {
+fn commit_indexes(sim: &Simulation, leader: StoreId) -> Vec<(RegionId, LogIndex)> {
     let peers = peers(sim, leader).into_iter();
     let led = peers.filter(|peer| peer.role == Role::Leader);
     led.map(|peer| (peer.region.id, peer.hard_state.commit)).collect()
 }
 
 /// Whether `store` has reached the applied index that `goals` lists for each region.
-fn has_applied(sim: &Sim, store: StoreId, goals: &[(RegionId, LogIndex)]) -> bool {
+fn has_applied(sim: &Simulation, store: StoreId, goals: &[(RegionId, LogIndex)]) -> bool {
     let peers = peers(sim, store);
     let has = |(region, goal): &(RegionId, LogIndex)| {
         let mut peers = peers.iter();
@@ -112,12 +113,12 @@ fn has_applied(sim: &Sim, store: StoreId, goals: &[(RegionId, LogIndex)]) -> boo
     goals.iter().all(has)
 }
 
-fn sum_of_terms(sim: &Sim, store: StoreId) -> u64 {
+fn sum_of_terms(sim: &Simulation, store: StoreId) -> u64 {
     let terms = peers(sim, store).into_iter();
     terms.map(|peer| peer.hard_state.term).map(Term::get).sum()
 }
 
-fn submit_put(sim: &mut Sim, nth: usize, bytes: usize) -> types::id::OperationId {
+fn submit_put(sim: &mut Simulation, nth: usize, bytes: usize) -> types::id::OperationId {
     let command = Command::put(format!("k{nth:03}"), vec![b'x'; bytes]);
     match sim.act(Action::Submit { command, via: None }) {
         Ok(ActionOutcome::Submitted(id)) => id,
@@ -126,9 +127,9 @@ fn submit_put(sim: &mut Sim, nth: usize, bytes: usize) -> types::id::OperationId
 }
 
 /// Writes the `nth` value and waits for the acknowledgment.
-fn write_and_wait(sim: &mut Sim, nth: usize, bytes: usize) {
+fn write_and_wait(sim: &mut Simulation, nth: usize, bytes: usize) {
     let id = submit_put(sim, nth, bytes);
-    let settled = |sim: &mut Sim| {
+    let settled = |sim: &mut Simulation| {
         let operations = sim.conductor_mut().frame().operations;
         let mut own = operations.into_iter().filter(|operation| operation.id == id);
         own.any(|own| matches!(own.state, OperationState::Done { .. }))
@@ -137,7 +138,7 @@ fn write_and_wait(sim: &mut Sim, nth: usize, bytes: usize) {
 }
 
 /// Creates three stores with `transfer.regions` regions, all led by the same store.
-fn cluster_with_regions(transfer: &Transfer) -> (Sim, StoreId) {
+fn cluster_with_regions(transfer: &Transfer) -> (Simulation, StoreId) {
     let scheduler = if transfer.regions > 1 { "on" } else { "off" };
     let log_gc_entries = transfer.log_gc_entries.to_string();
     let overrides = [
@@ -156,7 +157,7 @@ fn cluster_with_regions(transfer: &Transfer) -> (Sim, StoreId) {
         let request = OperatorRequest::Split { region, key };
         act(&mut sim, Action::Operator { request });
         let wanted = transfer.regions - nth + 1;
-        let is_split = |sim: &mut Sim| commit_indexes(sim, leader).len() == wanted;
+        let is_split = |sim: &mut Simulation| commit_indexes(sim, leader).len() == wanted;
         assert!(sim.run_until_condition(20_000, is_split), "{transfer}: {wanted}");
     }
     (sim, leader)

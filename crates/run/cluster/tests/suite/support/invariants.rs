@@ -17,7 +17,7 @@ use types::{
     store::{Command, Proposal},
 };
 
-use super::{Sim, store_ids};
+use super::store_ids;
 
 /// Checks the invariants of Raft during a run.
 pub(crate) struct Invariants {
@@ -69,7 +69,7 @@ pub(crate) fn acknowledged_writes(history: &History) -> Vec<Command> {
 
 /// Asserts that every acknowledged put is in the log on every disk. The stores must already have
 /// converged, so that their logs hold only committed entries.
-pub(crate) fn assert_writes_persisted(sim: &Sim, acknowledged: &[Command]) {
+pub(crate) fn assert_writes_persisted(sim: &Simulation, acknowledged: &[Command]) {
     for store in store_ids(sim) {
         let logged = values_in_log(sim, store);
         for command in acknowledged {
@@ -80,7 +80,7 @@ pub(crate) fn assert_writes_persisted(sim: &Sim, acknowledged: &[Command]) {
     }
 }
 
-fn values_in_log(sim: &Sim, store: StoreId) -> BTreeSet<Bytes> {
+fn values_in_log(sim: &Simulation, store: StoreId) -> BTreeSet<Bytes> {
     let image = sim.disk(store).expect("store has no disk").image();
     let mut values = BTreeSet::new();
     for row in &image.rows {
