@@ -235,7 +235,7 @@ impl FakeConductor {
     /// Returns `None` for the queries that no test needs.
     fn query(&mut self, query: Query) -> Option<Result<Answer, QueryError>> {
         Some(match query {
-            Query::Store(store) => match self.sim.node(store).and_then(Server::store) {
+            Query::Store(store) => match self.sim.server(store).and_then(Server::store) {
                 Some(running) => Ok(Answer::Store(Box::new(running.view()))),
                 None => Err(QueryError::Unresponsive { store }),
             },

@@ -220,7 +220,7 @@ fn running_stores(session: &Session) -> impl Iterator<Item = &raftstore::Store> 
         .sim
         .conductor()
         .stores()
-        .filter_map(|store| session.conductor.sim.node(store)?.store())
+        .filter_map(|store| session.conductor.sim.server(store)?.store())
 }
 
 /// Runs the cluster until `is_done` returns true. Returns false if that takes more than

@@ -233,7 +233,7 @@ impl Session {
         lines.push(format!("{}: end", self.conductor.sim.conductor().now()));
         lines.extend(self.frame().admin.iter().map(|request| format!("{request:?}")));
         if let Some(scheduler) =
-            self.conductor.sim.node(StoreId::SCHEDULER).and_then(Server::scheduler)
+            self.conductor.sim.server(StoreId::SCHEDULER).and_then(Server::scheduler)
         {
             let operators = scheduler.operators();
             lines.extend(
@@ -244,9 +244,11 @@ impl Session {
             lines.push(format!("scheduler: refused {:?}", scheduler.refusal_counts()));
         }
         for store in self.conductor.sim.conductor().stores() {
-            let node = self.conductor.sim.node(store).and_then(|node| node.store());
-            lines.extend(node.map(|node| format!("{store}: refused {:?}", node.refusal_counts())));
-            for (region, raft) in node.into_iter().flat_map(raftstore::Store::groups) {
+            let running = self.conductor.sim.server(store).and_then(|server| server.store());
+            lines.extend(
+                running.map(|running| format!("{store}: refused {:?}", running.refusal_counts())),
+            );
+            for (region, raft) in running.into_iter().flat_map(raftstore::Store::groups) {
                 let peer = raft.id();
                 let role = raft.role();
                 let term = raft.term();

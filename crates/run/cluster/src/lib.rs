@@ -25,7 +25,6 @@ mod id_allocator;
 mod invariant_monitor;
 mod memory_host;
 mod network;
-mod node;
 mod projection;
 mod queue;
 mod recording;
@@ -34,6 +33,7 @@ mod request_costs;
 pub mod rng;
 mod round;
 mod saved;
+mod server;
 pub mod simulator;
 mod slot;
 mod workload;
@@ -45,7 +45,6 @@ pub use crate::host_event::{HostEvent, Observed};
 pub use crate::id_allocator::IdAllocator;
 pub use crate::memory_host::{MemoryHost, Report, report_late};
 pub use crate::network::NetworkCounts;
-pub use crate::node::{RuleRegistries, Server, call_node};
 pub use crate::recording::{
     Checkpoint, ExternalInput, MAX_CHUNK_BYTES, MAX_INSTANT, MAX_WRITE_SEQ, OutputHash, Position,
     RECORDING_VERSION, RecordedInput, Recording, RecordingError, Segment,
@@ -54,6 +53,7 @@ pub use crate::round::{Delivery, HostEffect, Next, Round, StoreRequest};
 pub use crate::saved::{
     SAVED_VERSION, SavedCluster, SavedError, SavedProcessState, SavedRegion, SavedStore,
 };
+pub use crate::server::{RuleRegistries, Server, call_server};
 pub use crate::workload::{
     ClientLoop, History, HistoryChecker, HistoryEvent, InvalidHistory, KeyChoice,
     MAX_HISTORY_LENGTH, MAX_OPEN_OPERATIONS, MAX_WORKLOAD_CLIENTS, MAX_WORKLOAD_KEYS,

@@ -20,8 +20,8 @@ use types::{
 
 use crate::{
     conductor::{Conductor, has_voted},
-    node::{Machine, RuleRegistries, Server},
     round::{HostEffect, Next, Round},
+    server::{Machine, RuleRegistries, Server},
 };
 
 /// A message from a store's process to the conductor.
@@ -89,7 +89,7 @@ impl MemoryHost {
             }
             match conductor.pending_load(store) {
                 Some(wants_image) => host.load_disk(store, wants_image),
-                None if machine.node().is_none() => host.crash(store),
+                None if machine.server().is_none() => host.crash(store),
                 None => host.flush_writes(conductor, store),
             }
             if let Some(output) = late {
@@ -99,10 +99,10 @@ impl MemoryHost {
         host
     }
 
-    /// Returns the store's node, or `None` while the store is down.
+    /// Returns the store's server, or `None` while the store is down.
     #[must_use]
-    pub fn node(&self, store: StoreId) -> Option<&Server> {
-        self.machines.get(&store)?.node()
+    pub fn server(&self, store: StoreId) -> Option<&Server> {
+        self.machines.get(&store)?.server()
     }
 
     /// Returns the store's disk, creating an empty one if needed.

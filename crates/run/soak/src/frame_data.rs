@@ -53,7 +53,7 @@ pub fn check_frame_data(sim: &Simulation, frame: &Frame) -> Result<(), String> {
 
 fn true_replicas(sim: &Simulation, store: &StoreFrame) -> Option<Vec<Truth>> {
     match store.status {
-        ProcessStatus::Up => sim.node(store.id)?.store().map(replicas_in_memory),
+        ProcessStatus::Up => sim.server(store.id)?.store().map(replicas_in_memory),
         // Only a store with a peer of the displayed region reveals a write in progress.
         ProcessStatus::Crashed if store.peer.is_some() && store.writing.is_none() => {
             replicas_on_disk(sim.disk(store.id)?)

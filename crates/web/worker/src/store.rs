@@ -11,7 +11,7 @@ use std::{
     sync::Arc,
 };
 
-use cluster::{Report, Server, StoreRequest, call_node, has_voted};
+use cluster::{Report, Server, StoreRequest, call_server, has_voted};
 use gloo_timers::{callback::Timeout, future::TimeoutFuture};
 use mutants::RULE_REGISTRIES;
 use protocol::storage;
@@ -125,7 +125,7 @@ impl StoreWorker {
     fn handle_request(self: &Rc<Self>, request: &StoreRequest, crashes_at_vote: bool) {
         let mut output = Box::<Output>::default();
         let image = || self.image.take().expect("no disk image to boot from");
-        call_node(&mut self.server.borrow_mut(), request, &RULE_REGISTRIES, image, &mut output);
+        call_server(&mut self.server.borrow_mut(), request, &RULE_REGISTRIES, image, &mut output);
         let write = output.write.clone();
         let crashes = crashes_at_vote && has_voted(&output);
         CONDUCTOR.send(&FromStore::Report(Report::Output(output)));

@@ -64,9 +64,9 @@ fn is_up(session: &Session, store: StoreId) -> bool {
 fn replicas(session: &Session) -> Vec<Replica> {
     let shown = session.frame().region.id;
     let replica_on = |store| {
-        let node = session.conductor.sim.node(store)?.store()?;
-        let (_, raft) = node.groups().find(|(region, _)| region.id == shown)?;
-        let state = node.view().peers.into_iter().find(|peer| peer.region.id == shown)?;
+        let running = session.conductor.sim.server(store)?.store()?;
+        let (_, raft) = running.groups().find(|(region, _)| region.id == shown)?;
+        let state = running.view().peers.into_iter().find(|peer| peer.region.id == shown)?;
         Some(Replica { store, state, members: raft.conf_state().clone() })
     };
     let stores = session.conductor.sim.conductor().stores();
@@ -189,7 +189,7 @@ fn check_map(session: &Session) -> Result<()> {
             let mut replicas = row.cells.iter().flat_map(|cell| &cell.replica);
             ensure!(replicas.all(|replica| is_idle(replica.role)), "it is down: {row:?}");
         }
-        let store = session.conductor.sim.node(row.store).and_then(|node| node.store());
+        let store = session.conductor.sim.server(row.store).and_then(|server| server.store());
         let (ProcessStatus::Up, Some(store), Some(disk)) =
             (&row.status, store, session.conductor.sim.disk(row.store))
         else {
@@ -325,7 +325,8 @@ pub(super) fn check_results(session: &Session) -> Result<()> {
             continue;
         };
         let region = frame.regions.iter().find(|shown| shown.region.contains(key));
-        let leader = region.and_then(|region| session.conductor.sim.node(region.leader?)?.store());
+        let leader =
+            region.and_then(|region| session.conductor.sim.server(region.leader?)?.store());
         let Some(leader) = leader.filter(|_| is_last_write(put, &frame.operations)) else {
             continue;
         };

@@ -14,8 +14,8 @@ use super::{
 use crate::{
     conductor::Conductor,
     memory_host::MemoryHost,
-    node::RuleRegistries,
     recording::{ExternalInput, MAX_INSTANT, Position, RecordedInput, Recording, Segment},
+    server::RuleRegistries,
 };
 
 /// A run that is being replayed to the end of its recording.

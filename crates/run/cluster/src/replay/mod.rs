@@ -26,10 +26,10 @@ use types::{
 use self::observation::{Call, Observation};
 use crate::{
     conductor::Conductor,
-    node::{Machine, RuleRegistries, Server},
     recording::{ExternalInput, OutputHash, RecordedInput, Recording, Segment},
     round::{HostEffect, Next, Round},
     saved::version_mismatch_message,
+    server::{Machine, RuleRegistries, Server},
 };
 
 pub use continuation::{Continuation, Continued};
@@ -52,15 +52,15 @@ pub struct SegmentEnd {
 }
 
 impl SegmentEnd {
-    /// Computes the current hashes of a cluster. `node` returns the node of a running store.
+    /// Computes the current hashes of a cluster. `server` returns the server of a running store.
     pub(crate) fn new<'a>(
         conductor: &Conductor,
-        node: impl Fn(StoreId) -> Option<&'a Server>,
+        server: impl Fn(StoreId) -> Option<&'a Server>,
     ) -> Self {
         let store_end = |(store, incarnation)| StoreEnd {
             store,
             incarnation,
-            state: node(store).expect("a running store has booted").state_hash(),
+            state: server(store).expect("a running store has booted").state_hash(),
         };
         Self {
             event: conductor.event(),
@@ -459,6 +459,6 @@ impl<'a> Replayer<'a> {
         if found != recorded {
             return Err(Divergence::RunHash { event, found, recorded });
         }
-        Ok(SegmentEnd::new(&self.conductor, |store| self.machines.get(&store)?.node()))
+        Ok(SegmentEnd::new(&self.conductor, |store| self.machines.get(&store)?.server()))
     }
 }

@@ -19,9 +19,9 @@ use crate::{
     conductor::{Conductor, has_voted},
     fault_counts::{has_raft_state, installs_snapshot, writes_entries},
     host_event::HostEvent,
-    node::{Machine, RuleRegistries, Server},
     rng::Rng,
     round::{Delivery, HostEffect, Next, Round, StoreRequest},
+    server::{Machine, RuleRegistries, Server},
     simulator::{CrashPoint, event_log::EventLog},
 };
 
@@ -40,7 +40,7 @@ pub struct HostConfig {
     pub crashes_permille: u64,
     /// Whether all events are kept for [`super::Simulation::take_observed`].
     pub observe: bool,
-    /// Whether a node's panic stops only that store instead of aborting the run.
+    /// Whether a server's panic stops only that server instead of aborting the run.
     pub catch_panics: bool,
 }
 
@@ -236,8 +236,8 @@ impl SimulatedHost {
         &self.registries
     }
 
-    pub(super) fn node(&self, store: StoreId) -> Option<&Server> {
-        self.machines.get(&store).and_then(Machine::node)
+    pub(super) fn server(&self, store: StoreId) -> Option<&Server> {
+        self.machines.get(&store).and_then(Machine::server)
     }
 
     pub(super) fn disk(&self, store: StoreId) -> Option<&MemoryDisk> {
@@ -368,7 +368,7 @@ impl SimulatedHost {
         let Some(machine) = self.machines.get_mut(&store) else {
             return;
         };
-        let was_running = machine.node().is_some();
+        let was_running = machine.server().is_some();
         let mut durable = self.rng.index(machine.pending_write_count() + 1);
         if self.unwritable.remove(&store) {
             durable = 0;
@@ -424,7 +424,7 @@ impl SimulatedHost {
         }
         for (store, output) in late {
             // The round no longer waits for a crashed store, but it does wait for one that failed
-            // to boot, even though that store has no node.
+            // to boot, even though that store has no `Server`.
             if conductor.pending_outputs().contains(&PendingIo::Output { store }) {
                 conductor.on_store_late(store);
                 self.counts.late_outputs += 1;

@@ -27,9 +27,9 @@ pub use script_step::{CrashPoint, ScriptStep};
 use crate::{
     conductor::{ClusterConfig, Conductor},
     host_event::Observed,
-    node::{RuleRegistries, Server},
     replay::SegmentEnd,
     saved::SavedCluster,
+    server::{RuleRegistries, Server},
 };
 use host::SimulatedHost;
 
@@ -262,10 +262,10 @@ impl Simulation {
         &mut self.conductor
     }
 
-    /// Returns the store's node, or `None` if its process is not running.
+    /// Returns the store's server, or `None` if its process is not running.
     #[must_use]
-    pub fn node(&self, store: StoreId) -> Option<&Server> {
-        self.host.node(store)
+    pub fn server(&self, store: StoreId) -> Option<&Server> {
+        self.host.server(store)
     }
 
     /// Returns the store's disk, or `None` if the store was never started.
@@ -296,6 +296,6 @@ impl Simulation {
     /// Returns the current position and state hashes, which a replay that ends here must reproduce.
     #[must_use]
     pub fn segment_end(&self) -> SegmentEnd {
-        SegmentEnd::new(&self.conductor, |store| self.node(store))
+        SegmentEnd::new(&self.conductor, |store| self.server(store))
     }
 }

@@ -210,7 +210,7 @@ fn store_with_slow_clock_is_not_considered_down() {
     }
     for _ in 0..100 {
         sim.run_ms(50);
-        let scheduler = sim.node(SCHEDULER).and_then(|node| node.scheduler());
+        let scheduler = sim.server(SCHEDULER).and_then(|server| server.scheduler());
         let ctx = scheduler.expect("no scheduler").plan_context();
         for known in ctx.cluster.stores().iter() {
             assert_eq!(known.health(ctx.options, ctx.now), StoreHealth::Connected);

@@ -195,7 +195,7 @@ fn write_blocked_by_full_disk_is_lost_on_crash() {
         crash(&mut sim, store);
         assert!(sim.counts().entries_lost > 0, "seed {seed}");
         start_store(&mut sim, store);
-        let up = |sim: &mut Simulation| sim.node(store).is_some();
+        let up = |sim: &mut Simulation| sim.server(store).is_some();
         assert!(sim.run_until_condition(1_000, up));
         assert_eq!(peer(&sim, store).persisted, before.index, "seed {seed}");
         act(&mut sim, Action::FillDisk { store, full: false });
@@ -356,7 +356,7 @@ fn every_crash_point_preserves_invariants() {
 /// soon after and a larger step could miss the crash.
 fn step_until_down(sim: &mut Simulation, id: StoreId) {
     for _ in 0..10_000 {
-        if sim.node(id).is_none() {
+        if sim.server(id).is_none() {
             return;
         }
         sim.step();
@@ -443,13 +443,13 @@ fn reload_ends_pauses_and_keeps_clocks_monotonic() {
     let rate = ClockRate { numer: 2, denom: 1 };
     act(&mut sim, Action::Drift { store, rate });
     sim.run_ms(2_000);
-    let before = sim.node(store).expect("node is down").store().expect("no store").view().now;
+    let before = sim.server(store).expect("server is down").store().expect("no store").view().now;
     act(&mut sim, Action::Pause { store });
     sim.reload();
     sim.run_ms(200);
     let stores = sim.conductor_mut().frame().stores;
     assert!(stores.iter().all(|store| store.status != ProcessStatus::Paused));
-    let after = sim.node(store).expect("node is down").store().expect("no store").view().now;
+    let after = sim.server(store).expect("server is down").store().expect("no store").view().now;
     assert!(after > before, "{before} {after}");
     check_replay(&mut sim);
 }

@@ -130,7 +130,7 @@ fn read_all_keys(sim: &mut Simulation) -> usize {
         let id = submit(sim, Command::get(key), None);
         assert!(matches!(wait_for_result(sim, id), CommandResult::Get { .. }));
     }
-    let scheduler = sim.node(StoreId::SCHEDULER).and_then(|node| node.scheduler());
+    let scheduler = sim.server(StoreId::SCHEDULER).and_then(|server| server.scheduler());
     scheduler.expect("no scheduler").cluster().map().len()
 }
 

@@ -35,8 +35,8 @@ impl Host {
 
     fn hashes(&self) -> (u64, u64, Vec<u64>) {
         let running = self.conductor.running_stores().into_iter();
-        let state = |(store, _)| self.stores.node(store).map(Server::state_hash);
-        let stores = running.map(|store| state(store).expect("node is down")).collect();
+        let state = |(store, _)| self.stores.server(store).map(Server::state_hash);
+        let stores = running.map(|store| state(store).expect("server is down")).collect();
         (self.conductor.run_hash(), self.conductor.state_hash(), stores)
     }
 

@@ -148,8 +148,8 @@ fn seek_by_time_includes_events_up_to_that_time() {
 fn leader(sim: &Simulation) -> StoreId {
     let mut stores = (1..=5).map(store);
     let leads = |id: &StoreId| {
-        let node = sim.node(*id).and_then(|node| node.store());
-        node.is_some_and(|node| node.is_leader_of(RegionId::new(1)))
+        let running = sim.server(*id).and_then(|server| server.store());
+        running.is_some_and(|running| running.is_leader_of(RegionId::new(1)))
     };
     stores.find(leads).expect("no leader")
 }

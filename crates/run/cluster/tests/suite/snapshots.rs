@@ -115,7 +115,7 @@ fn snapshot_survives_crash_during_install() {
         let mut sim = cluster_with_lagging_store(seed, |_| {});
         sim.crash_at(store(3), CrashPoint::InSnapshotInstall);
         act(&mut sim, Action::Heal);
-        let is_down = |sim: &mut Simulation| sim.node(store(3)).is_none();
+        let is_down = |sim: &mut Simulation| sim.server(store(3)).is_none();
         assert!(sim.run_until_condition(30_000, is_down), "seed {seed}");
         assert_eq!(sim.counts().crashes_in_snapshot_install, 1);
         // S3 has already persisted the snapshot, so it must recover even while isolated.

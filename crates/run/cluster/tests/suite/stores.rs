@@ -165,8 +165,8 @@ fn region_survives_removal_of_leader_store() {
 
 /// Returns the number of peers on a store.
 fn peer_count(sim: &Simulation, id: StoreId) -> usize {
-    let node = sim.node(id).and_then(|node| node.store());
-    node.expect("node is down").view().peers.len()
+    let running = sim.server(id).and_then(|server| server.store());
+    running.expect("server is down").view().peers.len()
 }
 
 #[test]

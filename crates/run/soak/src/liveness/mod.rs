@@ -149,7 +149,7 @@ impl LivenessRun<'_> {
             (None, Ok(())) => return,
         };
         self.trace.extend(regions.iter().map(|region| format!("{region:?}")));
-        if let Some(scheduler) = self.sim.node(StoreId::SCHEDULER).and_then(Server::scheduler) {
+        if let Some(scheduler) = self.sim.server(StoreId::SCHEDULER).and_then(Server::scheduler) {
             let operators = scheduler.operators();
             let running = operators.running().map(|operator| operator.view(None));
             let all = operators.ended().cloned().chain(running);

@@ -24,7 +24,7 @@ const BALANCING_MS: u64 = 6_000;
 
 impl LivenessRun<'_> {
     pub(super) fn scheduler(&self) -> &Scheduler {
-        self.sim.node(StoreId::SCHEDULER).and_then(Server::scheduler).expect("the scheduler runs")
+        self.sim.server(StoreId::SCHEDULER).and_then(Server::scheduler).expect("the scheduler runs")
     }
 
     pub(super) fn create_regions(&mut self) -> Result<(), Stall> {
@@ -110,7 +110,7 @@ impl LivenessRun<'_> {
     /// If only the leader knows that a change is committed, the others still need the old quorum.
     fn knows_majority(&self, frame: &RegionFrame, faults: &Faults) -> bool {
         let core = voters(frame).into_iter().filter(|store| faults.is_in_core(*store));
-        let stores = core.filter_map(|store| self.sim.node(store).and_then(Server::store));
+        let stores = core.filter_map(|store| self.sim.server(store).and_then(Server::store));
         for (region, raft) in stores.flat_map(Store::groups) {
             let peers = region.peers.iter().filter(|peer| raft.conf_state().is_voter(peer.id));
             let applied: Vec<StoreId> = peers.map(|peer| peer.store).collect();

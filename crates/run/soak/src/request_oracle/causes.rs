@@ -76,7 +76,7 @@ pub(super) fn is_true(
 /// Whether the scheduler has canceled the operator of `action`, and runs a later request instead.
 pub(super) fn is_displaced(action: &Action, sim: &Simulation) -> bool {
     let (Action::Operator { request }, Some(scheduler)) =
-        (action, sim.node(SCHEDULER).and_then(Server::scheduler))
+        (action, sim.server(SCHEDULER).and_then(Server::scheduler))
     else {
         return false;
     };
@@ -92,7 +92,7 @@ pub(super) fn is_displaced(action: &Action, sim: &Simulation) -> bool {
 }
 
 fn has_reported_down_peer(region: &Region, sim: &Simulation) -> bool {
-    let scheduler = sim.node(SCHEDULER).and_then(Server::scheduler);
+    let scheduler = sim.server(SCHEDULER).and_then(Server::scheduler);
     scheduler.is_some_and(|scheduler| {
         let ctx = scheduler.plan_context();
         ctx.cluster.map().get(region.id).is_some_and(|info| {

@@ -24,7 +24,7 @@ struct Version {
 
 impl Regions {
     pub(super) fn observe(&mut self, sim: &Simulation) {
-        let stores = sim.conductor().stores().filter_map(|store| sim.node(store)?.store());
+        let stores = sim.conductor().stores().filter_map(|store| sim.server(store)?.store());
         for (region, raft) in stores.flat_map(raftstore::Store::groups) {
             if region.peers.is_empty()
                 || self.get(region.id).is_some_and(|known| known.epoch >= region.epoch)

@@ -396,7 +396,7 @@ impl Replica<'_> {
 fn replicas(sim: &Simulation, id: RegionId) -> Vec<Replica<'_>> {
     let mut replicas = Vec::new();
     for store in sim.conductor().stores() {
-        let running = sim.node(store).and_then(Server::store);
+        let running = sim.server(store).and_then(Server::store);
         let groups = running.into_iter().flat_map(raftstore::Store::groups);
         replicas.extend(
             groups.filter(|(region, _)| region.id == id).map(|(region, raft)| Replica {

@@ -227,7 +227,7 @@ impl SoakRun {
 
     /// Returns the scheduler, if the cluster has one and it is running.
     fn scheduler(&self) -> Option<&Scheduler> {
-        self.sim.node(StoreId::SCHEDULER)?.scheduler()
+        self.sim.server(StoreId::SCHEDULER)?.scheduler()
     }
 
     /// Performs an action, ignoring it if it is currently invalid.
@@ -301,7 +301,7 @@ impl SoakRun {
 
     /// Checks that the store has received no message that a correct peer would never send.
     fn check_no_illegal_message(&self, store: StoreId) -> Result<(), Reason> {
-        let running = self.sim.node(store).and_then(Server::store);
+        let running = self.sim.server(store).and_then(Server::store);
         let has_refused = running
             .is_some_and(|store| store.refusal_counts().contains_key(&Refused::ImpossibleMessage));
         if has_refused && !self.has_injected_bug {

@@ -12,7 +12,7 @@ impl SoakRun {
     /// Checks the progress that leaders on this store record for their followers.
     pub(super) fn check_follower_progress(&mut self, store: StoreId) -> Result<(), Reason> {
         let moment = self.moment();
-        let running = self.sim.node(store).and_then(Server::store);
+        let running = self.sim.server(store).and_then(Server::store);
         let groups = running.into_iter().flat_map(Store::groups);
         for (region, raft) in groups.filter(|(_, raft)| raft.role() == Role::Leader) {
             let seen: Vec<FollowerProgress> = raft.progress().map(follower_progress).collect();

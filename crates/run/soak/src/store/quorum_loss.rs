@@ -101,7 +101,7 @@ impl SoakRun {
     ) -> Result<(), Reason> {
         let SchedulerChanges { unreachable_since, unhealed, .. } = &mut self.scheduler_changes;
         unreachable_since
-            .retain(|store, _| unhealed.contains(store) || self.sim.node(*store).is_none());
+            .retain(|store, _| unhealed.contains(store) || self.sim.server(*store).is_none());
         for Observed { store, at, host_event, .. } in observed {
             match host_event {
                 HostEvent::Down => {

@@ -80,8 +80,8 @@ impl SoakRun {
         store: StoreId,
     ) -> impl Iterator<Item = (&Region, &RawNode)> {
         self.sim
-            .node(store)
-            .and_then(|node| node.store())
+            .server(store)
+            .and_then(|server| server.store())
             .into_iter()
             .flat_map(raftstore::Store::groups)
     }
@@ -130,8 +130,8 @@ impl SoakRun {
     pub(super) fn format_peers(&self) -> Vec<String> {
         let mut peers = Vec::new();
         for store in &self.plan.core {
-            let node = self.sim.node(*store).and_then(|node| node.store());
-            let views = node.into_iter().flat_map(|node| node.view().peers);
+            let running = self.sim.server(*store).and_then(|server| server.store());
+            let views = running.into_iter().flat_map(|running| running.view().peers);
             // Both iterators yield the peers of this store in the same order, so they can be
             // zipped.
             peers.extend(views.zip(self.peers_on_store(*store)).map(|(view, (_, raft))| {

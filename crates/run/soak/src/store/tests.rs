@@ -190,8 +190,8 @@ fn injected_bug_stays_active_after_restart() {
         for store in soak_run.sim.conductor_mut().frame().stores {
             assert_eq!(store.rules_in_force, wanted(is_store_bug), "{}", store.id);
         }
-        let scheduler = soak_run.sim.node(StoreId::SCHEDULER);
-        let scheduler = scheduler.and_then(|node| node.scheduler());
+        let scheduler = soak_run.sim.server(StoreId::SCHEDULER);
+        let scheduler = scheduler.and_then(|server| server.scheduler());
         let rules = scheduler.expect("scheduler is not running").injected_bug();
         assert_eq!(rules.map(str::to_owned), wanted(!is_store_bug));
     }

@@ -453,8 +453,8 @@ impl Runner {
 
     /// Returns the store's peers, or an empty list if the store is down.
     pub(super) fn peers(&mut self, store: StoreId) -> Vec<PeerView> {
-        let node = self.sim().node(store).and_then(Server::store);
-        node.map(|store| store.view().peers).unwrap_or_default()
+        let running = self.sim().server(store).and_then(Server::store);
+        running.map(|store| store.view().peers).unwrap_or_default()
     }
 
     /// Checks that there are two adjacent regions, with `left` in the first and `right` in the
@@ -480,7 +480,7 @@ impl Runner {
     /// Returns whether the region has a peer on `store`, according to the scheduler.
     fn has_peer_on(&mut self, store: StoreId) -> bool {
         self.sim()
-            .node(StoreId::SCHEDULER)
+            .server(StoreId::SCHEDULER)
             .and_then(Server::scheduler)
             .and_then(|scheduler| scheduler.cluster().map().iter_in_key_order().next())
             .is_some_and(|known| known.region.peer_on(store).is_some())

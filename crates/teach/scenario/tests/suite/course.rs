@@ -161,8 +161,8 @@ fn verify_test_run(result: TestRun) -> anyhow::Result<()> {
 /// Returns whether every member of every region has the same data as its leader.
 fn have_replicas_converged(cluster: &mut Run, stores: &[StoreId]) -> bool {
     let sim = cluster.sim_mut();
-    let nodes = stores.iter().filter_map(|id| sim.node(*id).and_then(Server::store));
-    let peers: Vec<PeerView> = nodes.flat_map(|store| store.view().peers).collect();
+    let running = stores.iter().filter_map(|id| sim.server(*id).and_then(Server::store));
+    let peers: Vec<PeerView> = running.flat_map(|store| store.view().peers).collect();
     let regions: BTreeSet<_> = peers.iter().map(|peer| peer.region.id).collect();
     regions.into_iter().all(|region| {
         let region_peers = || peers.iter().filter(|peer| peer.region.id == region);

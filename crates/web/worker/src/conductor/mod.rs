@@ -41,7 +41,7 @@ use worker_pool::{WorkerId, WorkerPool};
 
 const PAGE: port::Server<ToConductor, FromConductor> = port::Server::NEW;
 
-/// Number of nodes in the default cluster: five stores and a scheduler.
+/// Number of servers in the default cluster: five stores and a scheduler.
 const DEFAULT_NODE_COUNT: usize = 6;
 
 /// Starts the conductor. If `is_simulated` is set, the stores run in this worker with in-memory

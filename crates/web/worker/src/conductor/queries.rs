@@ -141,7 +141,7 @@ impl Live {
         let question = self.queries.allocate_query_id();
         let is_running =
             self.conductor.running_stores().iter().any(|(running, _)| *running == store);
-        if is_running && let Some(simulated) = self.memory.node(store).and_then(Server::store) {
+        if is_running && let Some(simulated) = self.memory.server(store).and_then(Server::store) {
             return send_answer(id, Ok(Answer::Store(Box::new(simulated.view()))));
         }
         if !is_running || !self.send_to_store(store, &ToStore::View(question)) {
@@ -292,7 +292,7 @@ impl Live {
         let mut collected = Vec::new();
         for (store, incarnation) in self.conductor.running_stores() {
             let question = self.queries.allocate_query_id();
-            if let Some(simulated) = self.memory.node(store) {
+            if let Some(simulated) = self.memory.server(store) {
                 collected.push(StoreHash { store, incarnation, state: simulated.state_hash() });
             } else if self.send_to_store(store, &ToStore::Hash(question)) {
                 open.insert(question, StoreHash { store, incarnation, state: 0 });

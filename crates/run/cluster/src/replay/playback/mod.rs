@@ -21,10 +21,10 @@ use types::{
 use super::{Divergence, Replayer, SegmentEnd, check_engine_version, initial_conductor};
 use crate::{
     conductor::Conductor,
-    node::{Machine, RuleRegistries, Server},
     recording::{Checkpoint, ExternalInput, MAX_INSTANT, Recording, RecordingError, Segment},
     round::Next,
     saved::SavedCluster,
+    server::{Machine, RuleRegistries, Server},
 };
 
 /// The maximum number of keyframes. Each takes up to 2 MB under load. A playback that follows a
@@ -355,7 +355,7 @@ impl Playback {
     #[must_use]
     pub fn hashes(&self) -> Option<SegmentEnd> {
         let Keyframe { conductor, machines, .. } = self.current_keyframe()?;
-        Some(SegmentEnd::new(conductor, |store| machines.get(&store)?.node()))
+        Some(SegmentEnd::new(conductor, |store| machines.get(&store)?.server()))
     }
 
     pub(super) fn current_conductor(&self) -> Option<&Conductor> {
@@ -419,10 +419,10 @@ impl Playback {
         Some((current.conductor.saved_state(), disks))
     }
 
-    /// A store's node at the current position, or `None` if it was down.
+    /// A store's server at the current position, or `None` if it was down.
     #[must_use]
-    pub fn node(&self, store: StoreId) -> Option<&Server> {
-        self.current_keyframe()?.machines.get(&store)?.node()
+    pub fn server(&self, store: StoreId) -> Option<&Server> {
+        self.current_keyframe()?.machines.get(&store)?.server()
     }
 
     /// A store's disk image at the current position.

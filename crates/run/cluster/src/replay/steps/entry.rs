@@ -12,7 +12,7 @@ use types::{
     view::FactBody,
 };
 
-use crate::node::Machine;
+use crate::server::Machine;
 
 /// How far an entry has come on one store.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
@@ -233,6 +233,6 @@ pub(super) fn is_in_any_log(
 ) -> bool {
     machines
         .values()
-        .filter_map(|machine| machine.node()?.store()?.raft(region))
+        .filter_map(|machine| machine.server()?.store()?.raft(region))
         .any(|raft| raft.log().term(at.index) == Some(at.term))
 }

@@ -162,7 +162,8 @@ impl Playback {
             check_engine_version(segment)?;
             // The entry was in some log from its proposal until it was seen.
             let (mut cursor, keyframe) = self.latest_keyframe(nth, |_, keyframe| {
-                let has_booted = keyframe.machines.values().all(|machine| machine.node().is_some());
+                let has_booted =
+                    keyframe.machines.values().all(|machine| machine.server().is_some());
                 keyframe.conductor.now() <= seen
                     && has_booted
                     && !is_in_any_log(&keyframe.machines, region, at)

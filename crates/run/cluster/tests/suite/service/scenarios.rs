@@ -54,7 +54,7 @@ pub(crate) fn change_setting(sim: &mut Simulation, name: &str, value: u64) {
 
 /// Returns the first region's peer on store `id`, if that store is running.
 pub(crate) fn first_region_peer(sim: &Simulation, id: StoreId) -> Option<PeerView> {
-    let store = sim.node(id)?.store()?;
+    let store = sim.server(id)?.store()?;
     store.view().peers.into_iter().next()
 }
 
@@ -287,7 +287,7 @@ pub(crate) fn split_during_move(
     };
     act(&mut sim, action);
     sim.run_ms(2 * MINUTE_MS);
-    let scheduler = sim.node(StoreId::SCHEDULER).and_then(|node| node.scheduler());
+    let scheduler = sim.server(StoreId::SCHEDULER).and_then(|server| server.scheduler());
     let map = scheduler.expect("no scheduler").cluster().map();
     let regions = map.iter_in_key_order();
     regions.map(|known| known.region.peers.len()).collect()

@@ -92,7 +92,7 @@ impl fmt::Display for TransferResult {
 
 /// The peers of a running store.
 fn peers(sim: &Simulation, id: StoreId) -> Vec<PeerView> {
-    let store = sim.node(id).and_then(|node| node.store());
+    let store = sim.server(id).and_then(|server| server.store());
     store.map_or_else(Vec::new, |store| store.view().peers)
 }
 

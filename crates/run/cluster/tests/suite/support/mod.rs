@@ -60,7 +60,7 @@ pub(crate) fn leader(sim: &Simulation, excluded: &[StoreId]) -> Option<StoreId> 
 
 /// Returns the state of the first peer on a running store.
 pub(crate) fn peer(sim: &Simulation, id: StoreId) -> PeerView {
-    let view = sim.node(id).expect("store is down").store().expect("no store").view();
+    let view = sim.server(id).expect("store is down").store().expect("no store").view();
     view.peers.into_iter().next().expect("no peer")
 }
 
@@ -96,8 +96,8 @@ pub(crate) fn split_command(key: &str) -> AdminCommand {
 
 /// Returns the number of regions on a running store.
 pub(crate) fn region_count(sim: &Simulation, store: StoreId) -> usize {
-    let node = sim.node(store).and_then(|node| node.store());
-    node.map_or(0, |node| node.groups().count())
+    let running = sim.server(store).and_then(|server| server.store());
+    running.map_or(0, |running| running.groups().count())
 }
 
 /// Changes a setting of the running cluster.

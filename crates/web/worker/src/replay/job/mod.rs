@@ -292,11 +292,11 @@ fn sample_frames(
 fn answer_query(playback: &Playback, query: Query) -> Result<Answer, QueryError> {
     match query {
         Query::Store(store) => {
-            let node = playback
-                .node(store)
+            let running = playback
+                .server(store)
                 .and_then(Server::store)
                 .ok_or(QueryError::Unresponsive { store })?;
-            Ok(Answer::Store(Box::new(node.view())))
+            Ok(Answer::Store(Box::new(running.view())))
         }
         Query::Rows(store) => {
             let image = playback.disk(store).ok_or(QueryError::NoSuchStore { store })?;

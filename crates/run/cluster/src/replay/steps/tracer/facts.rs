@@ -238,7 +238,7 @@ impl Tracer {
 
     /// Whether the request causes an election in `region`, and the store is not in a later term.
     pub(super) fn holds_election(&self, context: &Context<'_>, region: RegionId) -> bool {
-        let raft = context.machine.node().and_then(|node| node.store()?.raft(region));
+        let raft = context.machine.server().and_then(|server| server.store()?.raft(region));
         let is_over = self.steps.iter().any(|step| match step.kind {
             StepKind::Elected { region: elected_in, term } if elected_in == region => {
                 raft.is_some_and(|raft| raft.term() > term)
@@ -285,11 +285,11 @@ pub(super) fn proposes(call: &Call, request: RequestId) -> bool {
 }
 
 fn leads(context: &Context<'_>, region: RegionId) -> bool {
-    let store = context.machine.node().and_then(|node| node.store());
+    let store = context.machine.server().and_then(|server| server.store());
     store.is_some_and(|store| store.is_leader_of(region))
 }
 
 fn find_entry<'a>(context: &Context<'a>, region: RegionId, at: LogPosition) -> Option<&'a Entry> {
-    let raft = context.machine.node()?.store()?.raft(region)?;
+    let raft = context.machine.server()?.store()?.raft(region)?;
     raft.log().entry(at.index).filter(|entry| entry.term == at.term)
 }

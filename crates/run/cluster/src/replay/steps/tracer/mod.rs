@@ -30,11 +30,11 @@ use super::{
 use crate::{
     conductor::Conductor,
     network::message_detail,
-    node::Machine,
     replay::{
         Replayer,
         observation::{Call, Observation},
     },
+    server::Machine,
 };
 
 /// The maximum number of steps before the last one.
@@ -353,7 +353,7 @@ impl Tracer {
             return;
         };
         let loss = CrashLoss {
-            memory: machine.node().and_then(|node| node.store()?.peer_memory(self.region)),
+            memory: machine.server().and_then(|server| server.store()?.peer_memory(self.region)),
             saved: saved_rows(machine.disk(), self.region),
             was_writing: machine.next_write().is_some(),
         };

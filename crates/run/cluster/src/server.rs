@@ -1,4 +1,4 @@
-//! A node of the cluster, and `Machine`, which pairs it with an in-memory disk.
+//! A server of the cluster, and `Machine`, which pairs it with an in-memory disk.
 
 use std::{
     panic::{self, AssertUnwindSafe},
@@ -21,7 +21,7 @@ use types::{
 
 use crate::round::StoreRequest;
 
-/// A cluster node: either a store or the scheduler, whose ID is [`StoreId::SCHEDULER`].
+/// Either a store or the scheduler, whose ID is [`StoreId::SCHEDULER`].
 #[derive(Debug, Clone, Serialize)]
 pub enum Server {
     Store(Box<Store>),
@@ -135,14 +135,14 @@ impl From<RuleRegistry> for RuleRegistries {
     }
 }
 
-/// Executes a request: either boots `node` from the disk that `image` returns, or passes it a batch
-/// of inputs (an envelope). `output` must be empty.
+/// Executes a request: either boots `server` from the disk that `image` returns, or passes it a
+/// batch of inputs (an envelope). `output` must be empty.
 ///
 /// # Panics
 ///
-/// Panics if an envelope arrives before the node has booted.
-pub fn call_node(
-    node: &mut Option<Server>,
+/// Panics if an envelope arrives before the server has booted.
+pub fn call_server(
+    server: &mut Option<Server>,
     request: &StoreRequest,
     registries: &RuleRegistries,
     image: impl FnOnce() -> DiskImage,
@@ -151,7 +151,7 @@ pub fn call_node(
     match request {
         StoreRequest::Boot { config, now, event } => {
             match Server::boot(config, registries, &image(), *now, *event, output) {
-                Ok(booted) => *node = Some(booted),
+                Ok(booted) => *server = Some(booted),
                 Err(stop) => {
                     output.clear();
                     output.stop = Some(stop);
@@ -159,16 +159,16 @@ pub fn call_node(
             }
         }
         StoreRequest::Handle(envelope) => {
-            let node = node.as_mut().expect("node has not booted");
-            node.handle(envelope, output);
+            let server = server.as_mut().expect("server has not booted");
+            server.handle(envelope, output);
         }
     }
 }
 
-/// A node, its disk, and its pending writes.
+/// A server, its disk, and its pending writes.
 #[derive(Debug, Clone, Serialize)]
 pub(crate) struct Machine {
-    node: Option<Server>,
+    server: Option<Server>,
     disk: MemoryDisk,
     /// Writes that are not on disk yet, in order.
     writing: Vec<Arc<DiskWrite>>,
@@ -177,7 +177,7 @@ pub(crate) struct Machine {
     corruptions: Vec<u64>,
 }
 
-/// The error returned when the conductor expects a write that the node has not requested.
+/// The error returned when the conductor expects a write that the server has not requested.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(crate) struct NoSuchWrite {
     /// The sequence number of the last write that reached the disk.
@@ -191,25 +191,25 @@ impl Machine {
     }
 
     pub(crate) const fn with_disk(disk: MemoryDisk) -> Self {
-        Self { node: None, disk, writing: Vec::new(), corruptions: Vec::new() }
+        Self { server: None, disk, writing: Vec::new(), corruptions: Vec::new() }
     }
 
-    /// Returns the node, or `None` while it is down.
-    pub(crate) const fn node(&self) -> Option<&Server> {
-        self.node.as_ref()
+    /// Returns the server, or `None` while it is down.
+    pub(crate) const fn server(&self) -> Option<&Server> {
+        self.server.as_ref()
     }
 
     pub(crate) const fn disk(&self) -> &MemoryDisk {
         &self.disk
     }
 
-    /// Lets clones of the node share more memory.
+    /// Lets clones of the server share more memory.
     pub(crate) fn optimize_for_cloning(&mut self) {
-        self.node.iter_mut().for_each(Server::optimize_for_cloning);
+        self.server.iter_mut().for_each(Server::optimize_for_cloning);
     }
 
     pub(crate) fn report_readys(&mut self) {
-        self.node.iter_mut().for_each(Server::report_readys);
+        self.server.iter_mut().for_each(Server::report_readys);
     }
 
     pub(crate) fn queue_write(&mut self, write: Arc<DiskWrite>) {
@@ -239,7 +239,7 @@ impl Machine {
         true
     }
 
-    /// Passes `request` to the node with [`call_node`]. If `output` contains a disk write, the
+    /// Passes `request` to the server with [`call_server`]. If `output` contains a disk write, the
     /// caller must queue or discard it.
     pub(crate) fn handle_request(
         &mut self,
@@ -247,7 +247,7 @@ impl Machine {
         registries: &RuleRegistries,
         output: &mut Output,
     ) {
-        call_node(&mut self.node, request, registries, || self.disk.image(), output);
+        call_server(&mut self.server, request, registries, || self.disk.image(), output);
     }
 
     /// Like [`Machine::handle_request`], but also queues the disk write in `output`, if any.
@@ -262,7 +262,7 @@ impl Machine {
         output
     }
 
-    /// Like [`Machine::handle_and_queue_write`], but catches a panic and stops only this node.
+    /// Like [`Machine::handle_and_queue_write`], but catches a panic and stops only this server.
     pub(crate) fn handle_catching_panic(
         &mut self,
         request: &StoreRequest,
@@ -271,7 +271,7 @@ impl Machine {
     ) -> Box<Output> {
         let call = AssertUnwindSafe(|| self.handle_and_queue_write(request, registries, output));
         panic::catch_unwind(call).unwrap_or_else(|payload| {
-            self.node = None;
+            self.server = None;
             let message = payload
                 .downcast_ref::<String>()
                 .map(String::as_str)
@@ -320,7 +320,7 @@ impl Machine {
         for nth in self.corruptions.drain(..) {
             self.disk.corrupt_row(nth);
         }
-        self.node = None;
+        self.server = None;
         lost
     }
 }
