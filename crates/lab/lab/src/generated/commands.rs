@@ -20,7 +20,7 @@ pub(super) fn encode(action: &Action, plan: &Plan) -> Option<String> {
         Action::Crash { store } => Some(format!("crash {}", store.get())),
         Action::Start { store } => Some(format!("restart {}", store.get())),
         Action::Heal => Some(set_links(plan, |_, _| false)),
-        Action::Block { ways } => Some(set_links(plan, |from, to| ways.contains(&(from, to)))),
+        Action::Block { links } => Some(set_links(plan, |from, to| links.contains(&(from, to)))),
         Action::Partition { groups } => {
             let side = |server| groups.iter().position(|group| group.contains(&server));
             Some(set_links(plan, |from, to| side(from) != side(to)))

@@ -216,8 +216,8 @@ impl Driver {
                 }
                 self.is_cut = true;
             }
-            Action::Block { ways } if !ways.is_empty() => {
-                for (from, to) in ways {
+            Action::Block { links } if !links.is_empty() => {
+                for (from, to) in links {
                     *from = self.server(*from)?;
                     *to = self.server(*to)?;
                 }

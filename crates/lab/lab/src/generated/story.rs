@@ -80,8 +80,8 @@ fn describe(action: &Action) -> Option<Message> {
                 .collect();
             message!("story-partition", groups = groups.join(" | "))
         }
-        Action::Block { ways } => {
-            let links: Vec<String> = ways
+        Action::Block { links } => {
+            let links: Vec<String> = links
                 .iter()
                 .map(|(from, to): &(StoreId, StoreId)| format!("{from} → {to}"))
                 .collect();
