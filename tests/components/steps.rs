@@ -42,7 +42,7 @@ async fn write_shows_ready_rows_and_tinykv_function() {
     for part in ["put x=1", "RaftLocalState", "last_index", "SaveReadyState", "storage/mod.rs"] {
         assert!(step.contains(part), "{part}: {step}");
     }
-    assert!(!step.contains("last write"), "{step}");
+    assert!(!step.contains("transaction counter"), "{step}");
     page.click(&by("home")).await;
     assert!(!page.has_element(&by("past")) && !page.has_element(&by("tab-steps")));
 }
