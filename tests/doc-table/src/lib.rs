@@ -1,8 +1,14 @@
-//! Generates the rows of a table in the documentation from data in a test.
+//! Keeps the generated parts of the documentation up to date: the rows of tables, which come from
+//! data in a test, and excerpts of the source code.
 
-use std::{env, fs, path::Path};
+mod excerpts;
 
-/// Set this environment variable to rewrite the tables. It also updates the transcripts.
+use std::{
+    env, fs,
+    path::{Path, PathBuf},
+};
+
+/// Set this environment variable to rewrite the pages. It also updates the transcripts.
 const UPDATE_ENV_VAR: &str = "UPDATE_GOLDENFILES";
 
 /// Asserts that the first table below `heading` in the file `page` has exactly these rows. With
@@ -12,18 +18,43 @@ const UPDATE_ENV_VAR: &str = "UPDATE_GOLDENFILES";
 ///
 /// Panics if the rows differ, or if there is no such page, heading or table.
 pub fn assert_rows(page: &str, heading: &str, rows: &[String]) {
-    let path = Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(page);
-    let text = fs::read_to_string(&path).expect("failed to read the page");
-    let generated = replace_rows(&text, heading, rows)
+    let generated = replace_rows(&read(page), heading, rows)
         .unwrap_or_else(|| panic!("{page} has no table below {heading:?}"));
-    if generated == text {
+    assert_page(page, &generated, &format!("the table below {heading:?}"));
+}
+
+/// Asserts that each Rust block in the file `page` quotes its source exactly. With
+/// `UPDATE_GOLDENFILES=1`, copies the current source to the page instead.
+///
+/// A block starts with ``// PATH, in `FUNCTION` ``, and marks omitted lines with `// ...`.
+///
+/// # Panics
+///
+/// Panics if an excerpt differs, or if its first or last line is no longer in that function.
+pub fn assert_excerpts(page: &str) {
+    let generated = excerpts::refresh_page(&read(page), read)
+        .unwrap_or_else(|problem| panic!("edit {page}: {problem}"));
+    assert_page(page, &generated, "an excerpt");
+}
+
+fn path_in_repository(file: &str) -> PathBuf {
+    Path::new(env!("CARGO_MANIFEST_DIR")).join("../..").join(file)
+}
+
+fn read(file: &str) -> String {
+    fs::read_to_string(path_in_repository(file))
+        .unwrap_or_else(|error| panic!("failed to read {file}: {error}"))
+}
+
+fn assert_page(page: &str, generated: &str, part: &str) {
+    if generated == read(page) {
         return;
     }
     assert!(
         env::var_os(UPDATE_ENV_VAR).is_some(),
-        "the table below {heading:?} in {page} is outdated: rerun with {UPDATE_ENV_VAR}=1"
+        "{part} in {page} is outdated: rerun with {UPDATE_ENV_VAR}=1"
     );
-    fs::write(path, generated).expect("failed to write the page");
+    fs::write(path_in_repository(page), generated).expect("failed to write the page");
 }
 
 fn replace_rows(page: &str, heading: &str, rows: &[String]) -> Option<String> {
@@ -39,6 +70,11 @@ fn replace_rows(page: &str, heading: &str, rows: &[String]) -> Option<String> {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn guided_read_matches_the_source() {
+        assert_excerpts("docs/guide/following-a-write.md");
+    }
 
     #[test]
     fn replaces_only_the_table_below_the_heading() {
