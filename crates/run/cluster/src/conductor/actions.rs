@@ -28,7 +28,8 @@ impl Conductor {
     ///
     /// # Errors
     ///
-    /// Returns [`ActionError`] if the action is not valid in the current state, which is left unchanged.
+    /// Returns [`ActionError`] if the action is not valid in the current state, which is left
+    /// unchanged.
     pub fn act(&mut self, action: Action) -> Result<ActionOutcome, ActionError> {
         let outcome = self.execute_action(action)?;
         self.last_change = self.now;

@@ -217,8 +217,8 @@ impl Simulation {
     ///
     /// # Errors
     ///
-    /// Returns [`ActionError`] if the action is invalid or names an unknown injected bug. The state is
-    /// left unchanged.
+    /// Returns [`ActionError`] if the action is invalid or names an unknown injected bug. The
+    /// state is left unchanged.
     pub fn act(&mut self, action: Action) -> Result<ActionOutcome, ActionError> {
         self.host.registries().check_action(&action)?;
         let acted = self.conductor.act(action);
