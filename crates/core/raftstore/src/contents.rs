@@ -65,9 +65,7 @@ impl Contents {
         let content = rows::decode(row)?;
         match (&row.key, content) {
             (RowKey::StoreIdent, Content::StoreIdent(ident)) => self.ident = Some(ident),
-            (RowKey::LastWrite, Content::LastWrite(last_write)) => {
-                self.last_write = Some(last_write)
-            }
+            (RowKey::LastWrite, Content::LastWrite(seq)) => self.last_write = Some(seq),
             (RowKey::RaftLog { region: id, first }, Content::RaftLog(run)) => {
                 self.region_mut(*id).runs.insert(*first, run);
             }

@@ -198,81 +198,71 @@ pub(crate) fn store_message(key: Key, store: StoreId) -> Message {
 #[must_use]
 pub fn describe_action_error(error: &ActionError) -> Message {
     match error {
-        ActionError::NoSuchStore { store } => {
-            store_message(key!("action-error-no-such-store"), *store)
-        }
-        ActionError::NotRunning { store } => {
-            store_message(key!("action-error-not-running"), *store)
-        }
+        ActionError::NoSuchStore { store } => store_message(key!("rejected-no-such-store"), *store),
+        ActionError::NotRunning { store } => store_message(key!("rejected-not-running"), *store),
         ActionError::AlreadyRunning { store } => {
-            store_message(key!("action-error-already-running"), *store)
+            store_message(key!("rejected-already-running"), *store)
         }
-        ActionError::NotDown { store } => store_message(key!("action-error-not-down"), *store),
+        ActionError::NotDown { store } => store_message(key!("rejected-not-down"), *store),
         ActionError::AlreadyPaused { store } => {
-            store_message(key!("action-error-already-paused"), *store)
+            store_message(key!("rejected-already-paused"), *store)
         }
-        ActionError::NotPaused { store } => store_message(key!("action-error-not-paused"), *store),
-        ActionError::BadRate => message!("action-error-bad-rate"),
-        ActionError::NoScheduler => message!("action-error-no-scheduler"),
-        ActionError::NoIdLeft => message!("action-error-no-id-left"),
+        ActionError::NotPaused { store } => store_message(key!("rejected-not-paused"), *store),
+        ActionError::BadRate => message!("rejected-bad-rate"),
+        ActionError::NoScheduler => message!("rejected-no-scheduler"),
+        ActionError::NoIdLeft => message!("rejected-no-id-left"),
         ActionError::TooManyStores { limit } => {
-            message!("action-error-too-many-stores", limit = limit.to_string())
+            message!("rejected-too-many-stores", limit = limit.to_string())
         }
-        ActionError::LastStore { store } => store_message(key!("action-error-last-store"), *store),
+        ActionError::LastStore { store } => store_message(key!("rejected-last-store"), *store),
         ActionError::NoSuchRules { name } => {
-            message!("action-error-no-such-bug", rule = name.clone())
+            message!("rejected-no-such-bug", rule = name.clone())
         }
-        ActionError::BadGroups => message!("action-error-bad-groups"),
+        ActionError::BadGroups => message!("rejected-bad-groups"),
         ActionError::TooLong { bytes, limit } => {
-            message!("action-error-too-long", bytes = bytes.to_string(), limit = limit.to_string())
+            message!("rejected-too-long", bytes = bytes.to_string(), limit = limit.to_string())
         }
         ActionError::BadBatch { changes, limit } => {
-            message!(
-                "action-error-bad-batch",
-                changes = changes.to_string(),
-                limit = limit.to_string()
-            )
+            message!("rejected-bad-batch", changes = changes.to_string(), limit = limit.to_string())
         }
         ActionError::BatchTooLong { bytes, limit } => {
             message!(
-                "action-error-batch-too-long",
+                "rejected-batch-too-long",
                 bytes = bytes.to_string(),
                 limit = limit.to_string()
             )
         }
-        ActionError::EmptyKey => message!("action-error-empty-key"),
-        ActionError::NoSuchLink { store } => {
-            store_message(key!("action-error-no-such-link"), *store)
-        }
+        ActionError::EmptyKey => message!("rejected-empty-key"),
+        ActionError::NoSuchLink { store } => store_message(key!("rejected-no-such-link"), *store),
         ActionError::NoSuchMessage { id } => {
-            describe_message_error(key!("action-error-no-such-message"), *id)
+            describe_message_error(key!("rejected-no-such-message"), *id)
         }
         ActionError::MessageHeld { id } => {
-            describe_message_error(key!("action-error-message-held"), *id)
+            describe_message_error(key!("rejected-message-held"), *id)
         }
         ActionError::MessageNotHeld { id } => {
-            describe_message_error(key!("action-error-message-not-held"), *id)
+            describe_message_error(key!("rejected-message-not-held"), *id)
         }
         ActionError::MessageDoubled { id } => {
-            describe_message_error(key!("action-error-message-doubled"), *id)
+            describe_message_error(key!("rejected-message-doubled"), *id)
         }
         ActionError::BadDelay { ms, limit } => {
-            message!("action-error-bad-delay", ms = ms.to_string(), limit = limit.to_string())
+            message!("rejected-bad-delay", ms = ms.to_string(), limit = limit.to_string())
         }
         ActionError::BadWorkload { name, min, max } => message!(
-            "action-error-bad-workload",
+            "rejected-bad-workload",
             name = name.clone(),
             min = min.to_string(),
             max = max.to_string()
         ),
         ActionError::Setting(error) => describe_setting_error(error),
-        ActionError::FixedMembership => message!("action-error-fixed-membership"),
-        ActionError::NamesNewIds => message!("action-error-names-new-ids"),
-        ActionError::BadVoters => message!("action-error-bad-voters"),
+        ActionError::FixedMembership => message!("rejected-fixed-membership"),
+        ActionError::NamesNewIds => message!("rejected-names-new-ids"),
+        ActionError::BadVoters => message!("rejected-bad-voters"),
         ActionError::UnderLease { name } => {
-            message!("action-error-under-lease", setting = name.clone())
+            message!("rejected-under-lease", setting = name.clone())
         }
-        ActionError::NotLive { name } => message!("action-error-not-live", setting = name.clone()),
+        ActionError::NotLive { name } => message!("rejected-not-live", setting = name.clone()),
     }
 }
 
