@@ -269,32 +269,32 @@ impl Peer {
         self.config.check_quorum || self.config.lease.is_some()
     }
 
-    /// Queues a message with the current term, to be sent immediately or after the next disk write.
-    /// `accepts` is true if the message grants a vote or acknowledges entries.
-    pub(crate) fn send(&mut self, to: PeerId, body: MessageBody, accepts: bool) {
-        self.send_with_term(self.hard_state.term, to, body, accepts);
+    /// Queues a message with the current term. A message that promises something, such as a vote
+    /// or an acknowledgment, is held back until the disk write that it depends on is durable. See
+    /// [`decide_message_release`](crate::rules::decide_message_release).
+    pub(crate) fn send(&mut self, to: PeerId, body: MessageBody) {
+        self.send_with_term(self.hard_state.term, to, body);
     }
 
     /// Like `send`, but the message carries `term` instead of the current term. Pre-vote messages
     /// need this because they carry the term of the upcoming election.
     #[inline]
-    pub(crate) fn send_with_term(
-        &mut self,
-        term: Term,
-        to: PeerId,
-        body: MessageBody,
-        accepts: bool,
-    ) {
-        let kind = body.kind();
+    pub(crate) fn send_with_term(&mut self, term: Term, to: PeerId, body: MessageBody) {
         let from = self.id;
         assert!(to != from && to != PeerId::ZERO, "{} cannot send to {to}", self.id);
-        let message = Message { from, to, term, body };
-        match (self.rules.decide_message_release)(&PersistCheck {
-            kind,
+        let accepts = matches!(
+            body,
+            MessageBody::RequestVoteResponse { granted: true, .. }
+                | MessageBody::AppendResponse { result: AppendResult::Matched { .. } }
+        );
+        let check = PersistCheck {
+            kind: body.kind(),
             accepts,
             current: self.hard_state,
             durable: self.durable,
-        }) {
+        };
+        let message = Message { from, to, term, body };
+        match (self.rules.decide_message_release)(&check) {
             Release::Immediate => self.outbox.push(message),
             Release::AfterPersist => self.after_persist.push(message),
         }
@@ -305,7 +305,9 @@ impl Peer {
     pub(crate) fn step(&mut self, message: Message) -> Result<(), StepError> {
         self.validate_message(&message)?;
         if message.term < self.term() {
-            self.count_stale_vote(&message);
+            if self.rules.injects(Bug::StaleVotesCounted) {
+                self.count_stale_vote(&message);
+            }
             self.respond_to_stale_message(&message);
             return Ok(());
         }
@@ -435,7 +437,7 @@ impl Peer {
         } else {
             MessageBody::RequestVoteResponse { granted: false, commit }
         };
-        self.send(message.from, response, false);
+        self.send(message.from, response);
     }
 
     fn respond_to_stale_message(&mut self, message: &Message) {
@@ -472,7 +474,7 @@ impl Peer {
             | MessageBody::ReadIndex { .. }
             | MessageBody::ReadIndexResponse { .. } => return,
         };
-        self.send(from, response, false);
+        self.send(from, response);
     }
 
     /// Enters `term`, which must not be lower than the current term. On a term change, messages
@@ -504,15 +506,15 @@ impl Peer {
         );
         let old_role = self.role;
         let old_leader = self.leader;
-        let old_term = self.term();
+        let is_new_term = term > self.term();
         self.end_transfer(TransferEnd::Deposed);
         self.enter_term(term);
-        if old_role == Role::Leader && term > old_term {
-            self.send_after_stepping_down(old_term);
+        if self.rules.injects(Bug::AppendAfterStepDown) && self.is_leader() && is_new_term {
+            self.send_after_stepping_down();
         }
         self.role = Role::Follower;
         self.leader = leader;
-        if term == old_term || !(self.rules.is_vote_current)(old_term, term) {
+        if !(self.rules.injects(Bug::StaleVotesCounted) && is_new_term) {
             self.votes.clear();
         }
         self.followers.clear();

@@ -49,7 +49,7 @@ pub enum Action {
     /// empty list or [`Action::Heal`] unblocks all links.
     Block {
         /// The links to block, as (sender, receiver) pairs.
-        ways: Vec<(StoreId, StoreId)>,
+        links: Vec<(StoreId, StoreId)>,
     },
     /// Sends an admin command to a store. [`Frame::admin`](crate::Frame::admin) reports the
     /// outcome.
@@ -268,7 +268,7 @@ pub enum ActionOutcome {
 
 /// The reason why an action was rejected. A rejected action has no effect.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error, IntoStaticStr)]
-pub enum Misuse {
+pub enum ActionError {
     #[error("there is no {store}")]
     NoSuchStore { store: StoreId },
     #[error("{store} is not running; start it first")]

@@ -8,6 +8,10 @@ use crate::quorum::VoteResult;
 /// Decides whether to grant a vote (paper, figure 2, RequestVote). A peer votes for one candidate
 /// per term, and only if the candidate's log is at least as up to date as its own. A duplicate
 /// request is granted again.
+///
+/// `HasLeader` is not in figure 2. It comes from etcd, and is not needed for safety: a peer that
+/// has not voted may already know the leader of this term. No other candidate can win that term, so
+/// a vote for one would only cost a disk write.
 #[must_use]
 pub fn decide_vote(request: &VoteRequest) -> VoteVerdict {
     match (request.vote, request.leader) {
@@ -95,14 +99,6 @@ pub fn should_reset_election_timer(verdict: VoteVerdict) -> bool {
 #[must_use]
 pub fn is_own_vote_durable(current: HardState, durable: HardState) -> bool {
     durable.term == current.term && durable.vote == current.vote
-}
-
-/// Whether a vote cast in `vote_term` counts for a candidate in term `own`. A vote from an earlier
-/// term does not, because the voter may since have voted for another candidate (paper, section
-/// 5.2).
-#[must_use]
-pub fn is_vote_current(vote_term: Term, own: Term) -> bool {
-    vote_term == own
 }
 
 /// The initial `next` index of each follower when the new leader's log ends at `last` (paper,

@@ -17,7 +17,7 @@ use types::{
     ENGINE_VERSION,
     disk::DiskImage,
     event::EventId,
-    id::{Cycle, Incarnation, StoreId},
+    id::{Incarnation, StoreId, WriteSeq},
     io::{Output, Stop},
     sorted::SortedMap,
     time::VirtualTime,
@@ -26,10 +26,10 @@ use types::{
 use self::observation::{Call, Observation};
 use crate::{
     conductor::Conductor,
-    node::{Machine, RuleRegistries, Server},
     recording::{ExternalInput, OutputHash, RecordedInput, Recording, Segment},
     round::{HostEffect, Next, Round},
     saved::version_mismatch_message,
+    server::{Machine, RuleRegistries, Server},
 };
 
 pub use continuation::{Continuation, Continued};
@@ -52,15 +52,15 @@ pub struct SegmentEnd {
 }
 
 impl SegmentEnd {
-    /// Computes the current hashes of a cluster. `node` returns the node of a running store.
+    /// Computes the current hashes of a cluster. `server` returns the server of a running store.
     pub(crate) fn new<'a>(
         conductor: &Conductor,
-        node: impl Fn(StoreId) -> Option<&'a Server>,
+        server: impl Fn(StoreId) -> Option<&'a Server>,
     ) -> Self {
         let store_end = |(store, incarnation)| StoreEnd {
             store,
             incarnation,
-            state: node(store).expect("a running store has booted").state_hash(),
+            state: server(store).expect("a running store has booted").state_hash(),
         };
         Self {
             event: conductor.event(),
@@ -327,7 +327,7 @@ impl<'a> Replayer<'a> {
         let event = self.event();
         for &pending in pending {
             match pending {
-                PendingIo::Disk { store, cycle } => self.complete_write(store, cycle)?,
+                PendingIo::Disk { store, seq } => self.complete_write(store, seq)?,
                 PendingIo::Load { .. } | PendingIo::Output { .. } => {
                     return Err(Divergence::Held { event, pending });
                 }
@@ -336,13 +336,13 @@ impl<'a> Replayer<'a> {
         Ok(())
     }
 
-    fn complete_write(&mut self, store: StoreId, cycle: Cycle) -> Result<(), Divergence> {
-        if self.machine_mut(store).flush(cycle, |_| {}).is_err() {
+    fn complete_write(&mut self, store: StoreId, seq: WriteSeq) -> Result<(), Divergence> {
+        if self.machine_mut(store).flush(seq, |_| {}).is_err() {
             return Err(self.invalid_input_error(format!(
-                "write {cycle} of {store} completed but was never issued"
+                "write {seq} of {store} completed but was never issued"
             )));
         }
-        self.conductor.on_write_done(store, cycle);
+        self.conductor.on_write_done(store, seq);
         Ok(())
     }
 
@@ -351,10 +351,10 @@ impl<'a> Replayer<'a> {
             ExternalInput::Act(action) => {
                 self.registries
                     .check_action(action)
-                    .map_err(|misuse| self.invalid_input_error(misuse))?;
+                    .map_err(|error| self.invalid_input_error(error))?;
                 self.conductor
                     .act(action.clone())
-                    .map_err(|misuse| self.invalid_input_error(misuse))?;
+                    .map_err(|error| self.invalid_input_error(error))?;
             }
             ExternalInput::Step => self.step()?,
             ExternalInput::OutputReceived(store) => {
@@ -376,10 +376,10 @@ impl<'a> Replayer<'a> {
                 })?;
                 self.conductor.submit_late_output(*store, output);
             }
-            ExternalInput::DiskLate(store, cycle) => self.conductor.on_write_late(*store, *cycle),
-            ExternalInput::DiskDone(store, cycle) => self.complete_write(*store, *cycle)?,
-            ExternalInput::Loaded { store, cycle, image } => {
-                self.load_disk(*store, *cycle, image.as_ref())?;
+            ExternalInput::DiskLate(store, seq) => self.conductor.on_write_late(*store, *seq),
+            ExternalInput::DiskDone(store, seq) => self.complete_write(*store, *seq)?,
+            ExternalInput::Loaded { store, last_write, image } => {
+                self.load_disk(*store, *last_write, image.as_ref())?;
             }
             ExternalInput::DiskRead { store, image } => {
                 self.conductor.on_disk_read(*store, image.clone());
@@ -394,7 +394,7 @@ impl<'a> Replayer<'a> {
             ExternalInput::Client(input) => {
                 self.conductor
                     .replay_client_input(input.clone())
-                    .map_err(|misuse| self.invalid_input_error(misuse))?;
+                    .map_err(|error| self.invalid_input_error(error))?;
             }
         }
         self.verify_and_apply_effects()
@@ -415,14 +415,14 @@ impl<'a> Replayer<'a> {
     fn load_disk(
         &mut self,
         store: StoreId,
-        cycle: Cycle,
+        seq: WriteSeq,
         image: Option<&DiskImage>,
     ) -> Result<(), Divergence> {
         let event = self.event();
         if let Some(image) = image {
             let unusable = |stop| Divergence::Disk { event, store, stop };
             let disk = MemoryDisk::from_image(image).map_err(unusable)?;
-            if rows::last_cycle(image).map_err(unusable)? != cycle {
+            if rows::last_write(image).map_err(unusable)? != seq {
                 return Err(self.invalid_input_error(format!(
                     "the last write on the disk of {store} differs from the recording"
                 )));
@@ -430,7 +430,7 @@ impl<'a> Replayer<'a> {
             self.machines.insert(store, Machine::with_disk(disk));
         } else {
             let flushed = self.machines.get_mut(&store).map(|machine| {
-                let flushed = machine.flush(cycle, |_| {});
+                let flushed = machine.flush(seq, |_| {});
                 machine.crash(0, |_| {});
                 flushed
             });
@@ -444,7 +444,7 @@ impl<'a> Replayer<'a> {
             return Err(self
                 .invalid_input_error(format!("the disk of {store} was loaded without a request")));
         }
-        self.conductor.on_disk_loaded(store, cycle, image.cloned());
+        self.conductor.on_disk_loaded(store, seq, image.cloned());
         Ok(())
     }
 
@@ -459,6 +459,6 @@ impl<'a> Replayer<'a> {
         if found != recorded {
             return Err(Divergence::RunHash { event, found, recorded });
         }
-        Ok(SegmentEnd::new(&self.conductor, |store| self.machines.get(&store)?.node()))
+        Ok(SegmentEnd::new(&self.conductor, |store| self.machines.get(&store)?.server()))
     }
 }

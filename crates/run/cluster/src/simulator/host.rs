@@ -7,7 +7,7 @@ use frames::{PendingIo, action::Action};
 use raftstore::{image::MemoryDisk, rows};
 use serde::Serialize;
 use types::{
-    id::{Cycle, StoreId},
+    id::{StoreId, WriteSeq},
     io::{Input, Output},
     raft::{RaftFact, Role},
     sorted::{SortedMap, SortedSet},
@@ -19,9 +19,9 @@ use crate::{
     conductor::{Conductor, has_voted},
     fault_counts::{has_raft_state, installs_snapshot, writes_entries},
     host_event::HostEvent,
-    node::{Machine, RuleRegistries, Server},
     rng::Rng,
     round::{Delivery, HostEffect, Next, Round, StoreRequest},
+    server::{Machine, RuleRegistries, Server},
     simulator::{CrashPoint, event_log::EventLog},
 };
 
@@ -40,7 +40,7 @@ pub struct HostConfig {
     pub crashes_permille: u64,
     /// Whether all events are kept for [`super::Simulation::take_observed`].
     pub observe: bool,
-    /// Whether a node's panic stops only that store instead of aborting the run.
+    /// Whether a server's panic stops only that server instead of aborting the run.
     pub catch_panics: bool,
 }
 
@@ -121,7 +121,7 @@ struct LateEvent {
 #[derive(Debug, Clone, Serialize)]
 enum LateKind {
     Output(Box<Output>),
-    Disk(Cycle),
+    Disk(WriteSeq),
     Load,
     /// The restart of a store that crashed at random or at a [`CrashPoint`].
     Start,
@@ -236,8 +236,8 @@ impl SimulatedHost {
         &self.registries
     }
 
-    pub(super) fn node(&self, store: StoreId) -> Option<&Server> {
-        self.machines.get(&store).and_then(Machine::node)
+    pub(super) fn server(&self, store: StoreId) -> Option<&Server> {
+        self.machines.get(&store).and_then(Machine::server)
     }
 
     pub(super) fn disk(&self, store: StoreId) -> Option<&MemoryDisk> {
@@ -368,7 +368,7 @@ impl SimulatedHost {
         let Some(machine) = self.machines.get_mut(&store) else {
             return;
         };
-        let was_running = machine.node().is_some();
+        let was_running = machine.server().is_some();
         let mut durable = self.rng.index(machine.pending_write_count() + 1);
         if self.unwritable.remove(&store) {
             durable = 0;
@@ -424,7 +424,7 @@ impl SimulatedHost {
         }
         for (store, output) in late {
             // The round no longer waits for a crashed store, but it does wait for one that failed
-            // to boot, even though that store has no node.
+            // to boot, even though that store has no `Server`.
             if conductor.pending_outputs().contains(&PendingIo::Output { store }) {
                 conductor.on_store_late(store);
                 self.counts.late_outputs += 1;
@@ -566,14 +566,14 @@ impl SimulatedHost {
     fn resolve_pending_io(&mut self, conductor: &mut Conductor, pending: &[PendingIo]) {
         for pending in pending {
             match *pending {
-                PendingIo::Disk { store, cycle } => {
+                PendingIo::Disk { store, seq } => {
                     if self.rng.chance(self.config.late_disks_permille) {
-                        conductor.on_write_late(store, cycle);
+                        conductor.on_write_late(store, seq);
                         let open = self.machines.get(&store).and_then(Machine::next_write);
                         self.counts.late_disks += u64::from(open.is_some_and(has_raft_state));
-                        self.delay_event(store, LateKind::Disk(cycle));
+                        self.delay_event(store, LateKind::Disk(seq));
                     } else {
-                        self.complete_write(conductor, store, cycle);
+                        self.complete_write(conductor, store, seq);
                     }
                 }
                 PendingIo::Load { store } => {
@@ -593,7 +593,7 @@ impl SimulatedHost {
         }
     }
 
-    fn complete_write(&mut self, conductor: &mut Conductor, store: StoreId, cycle: Cycle) {
+    fn complete_write(&mut self, conductor: &mut Conductor, store: StoreId, seq: WriteSeq) {
         let crashes = self.trigger_crash_point_on_write(store);
         let moment = conductor.moment();
         let machine = self.machines.get_mut(&store).expect("a store is loaded before it writes");
@@ -603,22 +603,22 @@ impl SimulatedHost {
             self.wrote_raft_state.remove(&store);
         }
         if let Err(missing) =
-            machine.flush(cycle, |write| self.event_log.on_write(moment, store, write))
+            machine.flush(seq, |write| self.event_log.on_write(moment, store, write))
         {
-            panic!("{store} never wrote cycle {cycle}: {missing:?}");
+            panic!("{store} never issued write {seq}: {missing:?}");
         }
         if crashes {
             self.crash_and_schedule_restart(conductor, store, CrashCause::CrashPoint);
         } else {
-            conductor.on_write_done(store, cycle);
+            conductor.on_write_done(store, seq);
         }
     }
 
     fn load_disk(&mut self, conductor: &mut Conductor, store: StoreId) {
         if let Some(wants_image) = self.loading.remove(&store) {
             let image = self.machines[&store].disk().image();
-            match rows::last_cycle(&image) {
-                Ok(cycle) => conductor.on_disk_loaded(store, cycle, wants_image.then_some(image)),
+            match rows::last_write(&image) {
+                Ok(seq) => conductor.on_disk_loaded(store, seq, wants_image.then_some(image)),
                 Err(stop) => conductor.on_load_failed(store, stop),
             }
         }
@@ -651,7 +651,7 @@ impl SimulatedHost {
                 LateKind::Output(output) => {
                     conductor.submit_late_output(store, output);
                 }
-                LateKind::Disk(cycle) => self.complete_write(conductor, store, cycle),
+                LateKind::Disk(seq) => self.complete_write(conductor, store, seq),
                 LateKind::Load => self.load_disk(conductor, store),
                 // The script may have started the store already.
                 LateKind::Start => drop(conductor.act(Action::Start { store })),

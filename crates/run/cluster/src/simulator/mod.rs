@@ -10,7 +10,7 @@ mod script_step;
 
 use frames::{
     HoldReason, MessageFrame,
-    action::{Action, ActionOutcome, MessageAction, Misuse},
+    action::{Action, ActionError, ActionOutcome, MessageAction},
 };
 use raftstore::image::MemoryDisk;
 use types::{
@@ -27,9 +27,9 @@ pub use script_step::{CrashPoint, ScriptStep};
 use crate::{
     conductor::{ClusterConfig, Conductor},
     host_event::Observed,
-    node::{RuleRegistries, Server},
     replay::SegmentEnd,
     saved::SavedCluster,
+    server::{RuleRegistries, Server},
 };
 use host::SimulatedHost;
 
@@ -217,9 +217,9 @@ impl Simulation {
     ///
     /// # Errors
     ///
-    /// Returns [`Misuse`] if the action is invalid or names an unknown injected bug. The state is
-    /// left unchanged.
-    pub fn act(&mut self, action: Action) -> Result<ActionOutcome, Misuse> {
+    /// Returns [`ActionError`] if the action is invalid or names an unknown injected bug. The
+    /// state is left unchanged.
+    pub fn act(&mut self, action: Action) -> Result<ActionOutcome, ActionError> {
         self.host.registries().check_action(&action)?;
         let acted = self.conductor.act(action);
         self.host.execute_effects(&mut self.conductor);
@@ -262,10 +262,10 @@ impl Simulation {
         &mut self.conductor
     }
 
-    /// Returns the store's node, or `None` if its process is not running.
+    /// Returns the store's server, or `None` if its process is not running.
     #[must_use]
-    pub fn node(&self, store: StoreId) -> Option<&Server> {
-        self.host.node(store)
+    pub fn server(&self, store: StoreId) -> Option<&Server> {
+        self.host.server(store)
     }
 
     /// Returns the store's disk, or `None` if the store was never started.
@@ -296,6 +296,6 @@ impl Simulation {
     /// Returns the current position and state hashes, which a replay that ends here must reproduce.
     #[must_use]
     pub fn segment_end(&self) -> SegmentEnd {
-        SegmentEnd::new(&self.conductor, |store| self.node(store))
+        SegmentEnd::new(&self.conductor, |store| self.server(store))
     }
 }

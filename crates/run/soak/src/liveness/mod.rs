@@ -116,8 +116,8 @@ impl LivenessRun<'_> {
 
     fn act(&mut self, action: Action) {
         self.trace.push(format!("{}: {action:?}", self.sim.conductor().now()));
-        if let Err(misuse) = self.sim.act(action) {
-            panic!("{misuse}: {:?}", self.trace);
+        if let Err(error) = self.sim.act(action) {
+            panic!("{error}: {:?}", self.trace);
         }
     }
 
@@ -149,7 +149,7 @@ impl LivenessRun<'_> {
             (None, Ok(())) => return,
         };
         self.trace.extend(regions.iter().map(|region| format!("{region:?}")));
-        if let Some(scheduler) = self.sim.node(StoreId::SCHEDULER).and_then(Server::scheduler) {
+        if let Some(scheduler) = self.sim.server(StoreId::SCHEDULER).and_then(Server::scheduler) {
             let operators = scheduler.operators();
             let running = operators.running().map(|operator| operator.view(None));
             let all = operators.ended().cloned().chain(running);

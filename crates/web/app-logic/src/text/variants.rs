@@ -3,7 +3,7 @@
 
 use frames::{
     Held, HoldReason, OperationState, PendingIo, ProcessStatus,
-    action::{Action, MessageAction, Misuse},
+    action::{Action, ActionError, MessageAction},
 };
 use i18n::{Key, key, message};
 use protocol::{DiskKind, Notice, OpenError, QueryError};
@@ -20,7 +20,9 @@ use types::{
 
 use crate::text::{
     Arg, Message, admin,
-    format::{Way, column_family_prefix, display_bounds, display_bytes, display_key, join_stores},
+    format::{
+        DirectedLink, column_family_prefix, display_bounds, display_bytes, display_key, join_stores,
+    },
     injected_bugs, settings,
 };
 
@@ -194,67 +196,77 @@ pub(crate) fn store_message(key: Key, store: StoreId) -> Message {
 
 /// Describes why an action was rejected.
 #[must_use]
-pub fn describe_misuse(misuse: &Misuse) -> Message {
-    match misuse {
-        Misuse::NoSuchStore { store } => store_message(key!("misuse-no-such-store"), *store),
-        Misuse::NotRunning { store } => store_message(key!("misuse-not-running"), *store),
-        Misuse::AlreadyRunning { store } => store_message(key!("misuse-already-running"), *store),
-        Misuse::NotDown { store } => store_message(key!("misuse-not-down"), *store),
-        Misuse::AlreadyPaused { store } => store_message(key!("misuse-already-paused"), *store),
-        Misuse::NotPaused { store } => store_message(key!("misuse-not-paused"), *store),
-        Misuse::BadRate => message!("misuse-bad-rate"),
-        Misuse::NoScheduler => message!("misuse-no-scheduler"),
-        Misuse::NoIdLeft => message!("misuse-no-id-left"),
-        Misuse::TooManyStores { limit } => {
-            message!("misuse-too-many-stores", limit = limit.to_string())
+pub fn describe_action_error(error: &ActionError) -> Message {
+    match error {
+        ActionError::NoSuchStore { store } => store_message(key!("rejected-no-such-store"), *store),
+        ActionError::NotRunning { store } => store_message(key!("rejected-not-running"), *store),
+        ActionError::AlreadyRunning { store } => {
+            store_message(key!("rejected-already-running"), *store)
         }
-        Misuse::LastStore { store } => store_message(key!("misuse-last-store"), *store),
-        Misuse::NoSuchRules { name } => {
-            message!("misuse-no-such-bug", rule = name.clone())
+        ActionError::NotDown { store } => store_message(key!("rejected-not-down"), *store),
+        ActionError::AlreadyPaused { store } => {
+            store_message(key!("rejected-already-paused"), *store)
         }
-        Misuse::BadGroups => message!("misuse-bad-groups"),
-        Misuse::TooLong { bytes, limit } => {
-            message!("misuse-too-long", bytes = bytes.to_string(), limit = limit.to_string())
+        ActionError::NotPaused { store } => store_message(key!("rejected-not-paused"), *store),
+        ActionError::BadRate => message!("rejected-bad-rate"),
+        ActionError::NoScheduler => message!("rejected-no-scheduler"),
+        ActionError::NoIdLeft => message!("rejected-no-id-left"),
+        ActionError::TooManyStores { limit } => {
+            message!("rejected-too-many-stores", limit = limit.to_string())
         }
-        Misuse::BadBatch { changes, limit } => {
-            message!("misuse-bad-batch", changes = changes.to_string(), limit = limit.to_string())
+        ActionError::LastStore { store } => store_message(key!("rejected-last-store"), *store),
+        ActionError::NoSuchRules { name } => {
+            message!("rejected-no-such-bug", rule = name.clone())
         }
-        Misuse::BatchTooLong { bytes, limit } => {
-            message!("misuse-batch-too-long", bytes = bytes.to_string(), limit = limit.to_string())
+        ActionError::BadGroups => message!("rejected-bad-groups"),
+        ActionError::TooLong { bytes, limit } => {
+            message!("rejected-too-long", bytes = bytes.to_string(), limit = limit.to_string())
         }
-        Misuse::EmptyKey => message!("misuse-empty-key"),
-        Misuse::NoSuchLink { store } => store_message(key!("misuse-no-such-link"), *store),
-        Misuse::NoSuchMessage { id } => {
-            describe_message_misuse(key!("misuse-no-such-message"), *id)
+        ActionError::BadBatch { changes, limit } => {
+            message!("rejected-bad-batch", changes = changes.to_string(), limit = limit.to_string())
         }
-        Misuse::MessageHeld { id } => describe_message_misuse(key!("misuse-message-held"), *id),
-        Misuse::MessageNotHeld { id } => {
-            describe_message_misuse(key!("misuse-message-not-held"), *id)
+        ActionError::BatchTooLong { bytes, limit } => {
+            message!(
+                "rejected-batch-too-long",
+                bytes = bytes.to_string(),
+                limit = limit.to_string()
+            )
         }
-        Misuse::MessageDoubled { id } => {
-            describe_message_misuse(key!("misuse-message-doubled"), *id)
+        ActionError::EmptyKey => message!("rejected-empty-key"),
+        ActionError::NoSuchLink { store } => store_message(key!("rejected-no-such-link"), *store),
+        ActionError::NoSuchMessage { id } => {
+            describe_message_error(key!("rejected-no-such-message"), *id)
         }
-        Misuse::BadDelay { ms, limit } => {
-            message!("misuse-bad-delay", ms = ms.to_string(), limit = limit.to_string())
+        ActionError::MessageHeld { id } => {
+            describe_message_error(key!("rejected-message-held"), *id)
         }
-        Misuse::BadWorkload { name, min, max } => message!(
-            "misuse-bad-workload",
+        ActionError::MessageNotHeld { id } => {
+            describe_message_error(key!("rejected-message-not-held"), *id)
+        }
+        ActionError::MessageDoubled { id } => {
+            describe_message_error(key!("rejected-message-doubled"), *id)
+        }
+        ActionError::BadDelay { ms, limit } => {
+            message!("rejected-bad-delay", ms = ms.to_string(), limit = limit.to_string())
+        }
+        ActionError::BadWorkload { name, min, max } => message!(
+            "rejected-bad-workload",
             name = name.clone(),
             min = min.to_string(),
             max = max.to_string()
         ),
-        Misuse::Setting(error) => describe_setting_error(error),
-        Misuse::FixedMembership => message!("misuse-fixed-membership"),
-        Misuse::NamesNewIds => message!("misuse-names-new-ids"),
-        Misuse::BadVoters => message!("misuse-bad-voters"),
-        Misuse::UnderLease { name } => {
-            message!("misuse-under-lease", setting = name.clone())
+        ActionError::Setting(error) => describe_setting_error(error),
+        ActionError::FixedMembership => message!("rejected-fixed-membership"),
+        ActionError::NamesNewIds => message!("rejected-names-new-ids"),
+        ActionError::BadVoters => message!("rejected-bad-voters"),
+        ActionError::UnderLease { name } => {
+            message!("rejected-under-lease", setting = name.clone())
         }
-        Misuse::NotLive { name } => message!("misuse-not-live", setting = name.clone()),
+        ActionError::NotLive { name } => message!("rejected-not-live", setting = name.clone()),
     }
 }
 
-fn describe_message_misuse(key: Key, id: OutputId) -> Message {
+fn describe_message_error(key: Key, id: OutputId) -> Message {
     message!(key, message = id.to_string())
 }
 
@@ -453,7 +465,7 @@ pub fn describe_action(action: &Action) -> Message {
             message!("done-submit", command = command_text(command))
         }
         Action::Set { name, value } => settings::describe_change(name, *value),
-        Action::Block { ways: blocked } => describe_link_change(blocked, &[]),
+        Action::Block { links } => describe_link_change(links, &[]),
         Action::Admin { store, request } => admin::describe_admin_command(&request.command, *store),
         Action::Link { from, to, plan } => message!(
             match plan {
@@ -461,7 +473,7 @@ pub fn describe_action(action: &Action) -> Message {
                 Some(plan) if plan.clogged => key!("done-link-clogged"),
                 Some(_) => key!("done-link"),
             },
-            way = format!("{from} → {to}")
+            link = format!("{from} → {to}")
         ),
         Action::Message { id, action, .. } => describe_message_action(*action, *id),
         Action::Resume { store } => store_message(key!("done-resume"), *store),
@@ -504,19 +516,19 @@ const fn planned_crash_key(moment: Option<CrashMoment>) -> Key {
 
 /// Describes a change to the set of blocked links.
 #[must_use]
-pub fn describe_link_change(blocked: &[Way], unblocked: &[Way]) -> Message {
-    let are_scheduler_links = |ways: &[Way]| {
-        let has_scheduler = |(from, to): &Way| [*from, *to].contains(&StoreId::SCHEDULER);
-        !ways.is_empty() && ways.iter().all(has_scheduler)
+pub fn describe_link_change(blocked: &[DirectedLink], unblocked: &[DirectedLink]) -> Message {
+    let are_scheduler_links = |links: &[DirectedLink]| {
+        let has_scheduler = |(from, to): &DirectedLink| [*from, *to].contains(&StoreId::SCHEDULER);
+        !links.is_empty() && links.iter().all(has_scheduler)
     };
     match blocked {
         [] if are_scheduler_links(unblocked) => message!("done-join-scheduler"),
         blocked if are_scheduler_links(blocked) => message!("done-cut-scheduler"),
         [] => message!("done-unblock"),
         blocked => {
-            let ways: Vec<String> =
+            let links: Vec<String> =
                 blocked.iter().map(|(from, to)| format!("{from} → {to}")).collect();
-            message!("done-block", ways = ways.join(", "))
+            message!("done-block", links = links.join(", "))
         }
     }
 }

@@ -11,7 +11,7 @@ use std::{
 use cluster::{Conductor, HostEffect, MemoryHost, Next, Report, Round, StoreRequest, report_late};
 use frames::{
     FactFrame, MAX_FRAME_ARRIVALS, MessageFrame, Pace, PendingIo,
-    action::{Action, ActionOutcome, Misuse},
+    action::{Action, ActionError, ActionOutcome},
 };
 use gloo_timers::callback::Timeout;
 use mutants::RULE_REGISTRIES;
@@ -246,7 +246,7 @@ impl Live {
         PAGE.send(&FromConductor::Acted { id, result });
     }
 
-    pub(super) fn execute_action(&mut self, action: Action) -> Result<ActionOutcome, Misuse> {
+    pub(super) fn execute_action(&mut self, action: Action) -> Result<ActionOutcome, ActionError> {
         let result =
             RULE_REGISTRIES.check_action(&action).and_then(|()| self.conductor.act(action));
         // Count the action as activity, because its effects may be delayed.
@@ -318,8 +318,8 @@ impl Live {
     pub(super) fn on_store_message(&mut self, store: StoreId, message: FromStore) {
         match message {
             FromStore::Report(report) => self.deliver_report(store, report),
-            FromStore::Durable(cycle) => {
-                self.conductor.on_write_done(store, cycle);
+            FromStore::Durable(seq) => {
+                self.conductor.on_write_done(store, seq);
                 self.set_storage_full(Some(store), false);
             }
             FromStore::StorageFull => self.set_storage_full(Some(store), true),

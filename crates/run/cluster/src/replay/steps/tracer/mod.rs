@@ -12,12 +12,12 @@ use frames::{
 };
 use raftstore::SnapshotSize;
 use types::{
-    id::{Cycle, RegionId, StoreId},
+    id::{RegionId, StoreId, WriteSeq},
     io::Input,
     raft::{AppendResult, MessageBody, MessageKind},
     scheduler::ToScheduler,
     sorted::{SortedMap, SortedSet},
-    store::{PeerMessage, RequestId, StoreMessage},
+    store::{PeerMessage, RequestId, RequestKind, StoreMessage},
     time::VirtualTime,
     view::{Fact, FactBody, RegionChange},
 };
@@ -30,11 +30,11 @@ use super::{
 use crate::{
     conductor::Conductor,
     network::message_detail,
-    node::Machine,
     replay::{
         Replayer,
         observation::{Call, Observation},
     },
+    server::Machine,
 };
 
 /// The maximum number of steps before the last one.
@@ -56,7 +56,7 @@ pub(super) struct Tracer {
     /// The stores whose snapshots belong to the request.
     snapshot_receivers: SortedSet<StoreId>,
     /// The transactions that are steps and have not completed.
-    writes: SortedMap<StoreId, (Cycle, WritePurpose)>,
+    writes: SortedMap<StoreId, (WriteSeq, WritePurpose)>,
     /// The stores whose crash is a step, until they restart.
     crashed: SortedSet<StoreId>,
     steps: Vec<Step>,
@@ -204,7 +204,7 @@ impl Tracer {
         match (input, &self.request) {
             (Input::Request(request), Request::Operation { id, .. }) => {
                 let operation = context.conductor.ui_operation_for_request(request.id);
-                if operation != Some(*id) || request.is_probe() {
+                if operation != Some(*id) || request.kind() == RequestKind::LeaderLookup {
                     return;
                 }
                 self.attempts.insert(request.id, context.call.store);
@@ -353,7 +353,7 @@ impl Tracer {
             return;
         };
         let loss = CrashLoss {
-            memory: machine.node().and_then(|node| node.store()?.peer_memory(self.region)),
+            memory: machine.server().and_then(|server| server.store()?.peer_memory(self.region)),
             saved: saved_rows(machine.disk(), self.region),
             was_writing: machine.next_write().is_some(),
         };
