@@ -32,7 +32,7 @@ use crate::hooks::{
 /// How long the page must go without input before it rests, in milliseconds.
 const REST_AFTER_MS: f64 = 60_000.0;
 /// While the page rests, the time between two pictures that have only heartbeats and timers.
-/// Without a GPU, each picture is expensive however little it shows, and a tab stays open for hours.
+/// Without a GPU, any picture is expensive, and a tab stays open for hours.
 const RESTING_INTERVAL_MS: u32 = 50;
 /// The events that show that someone is using the page.
 const INPUT_EVENTS: [&str; 4] = ["pointermove", "pointerdown", "keydown", "wheel"];
