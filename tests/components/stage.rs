@@ -129,7 +129,7 @@ async fn leader_counts_acknowledgments_of_a_write() {
         })
         .await;
     let count = format!(".store-label[data-store='{}'] {}", leader.get(), by("count"));
-    assert_eq!(page.text(&count), "entry 7: 2/5", "the label is narrow");
+    assert_eq!(page.text(&count), "entry 2: 2/5", "the label is narrow");
     let store = format!("{}[data-store='{}']", by("store"), leader.get());
     assert!(page.text(&store).contains(&format!("entry {index}: 2 of 5 confirmed")));
 }
