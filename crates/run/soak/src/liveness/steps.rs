@@ -106,20 +106,17 @@ impl LivenessRun<'_> {
         false
     }
 
-    /// Whether the core also has a majority in the membership that each of its voters has applied.
+    /// Whether the core also has a majority in the membership that one of its voters has applied.
     /// If only the leader knows that a change is committed, the others still need the old quorum.
     fn knows_majority(&self, frame: &RegionFrame, faults: &Faults) -> bool {
         let core = voters(frame).into_iter().filter(|store| faults.is_in_core(*store));
         let stores = core.filter_map(|store| self.sim.server(store).and_then(Server::store));
-        for (region, raft) in stores.flat_map(Store::groups) {
+        let groups = stores.flat_map(Store::groups);
+        groups.filter(|(region, _)| region.id == frame.region.id).any(|(region, raft)| {
             let peers = region.peers.iter().filter(|peer| raft.conf_state().is_voter(peer.id));
             let applied: Vec<StoreId> = peers.map(|peer| peer.store).collect();
-            let has_members = region.id == frame.region.id && !applied.is_empty();
-            if has_members && !has_majority(&applied, |store| faults.is_in_core(store)) {
-                return false;
-            }
-        }
-        true
+            has_majority(&applied, |store| faults.is_in_core(store))
+        })
     }
 
     fn send_random_request(&mut self) -> Result<(), Stall> {
