@@ -107,7 +107,11 @@ async fn reveal_js_example_fits_and_forwards_keys() -> Result<()> {
         let driver = &page.session.driver;
         let slide = "return Reveal.getIndices().h";
         let slides = driver.current_url().await?;
-        for (key, expected) in [(PAGE_UP, 0), (PAGE_DOWN, 2), (ARROW_LEFT, 0)] {
+        // Three stages follow. With motion, one press starts each transition and one ends it.
+        let reduces_motion = "return matchMedia('(prefers-reduced-motion)').matches";
+        let presses = if page.eval(reduces_motion, &[]).await? { 4 } else { 7 };
+        let past_the_end = PAGE_DOWN.repeat(presses);
+        for (keys, expected) in [(PAGE_UP, 0), (past_the_end.as_str(), 2), (ARROW_LEFT, 0)] {
             page.enter_embed("raft-playground").await?;
             // Focus a button with a script, because Firefox's driver sometimes misses a click in
             // an iframe that reveal.js has scaled. A store would use the arrow keys itself.
@@ -117,7 +121,7 @@ async fn reveal_js_example_fits_and_forwards_keys() -> Result<()> {
             let focus = "window.focus(); document.querySelector(arguments[0]).focus(); return null";
             let args = [json!(button.to_string())];
             page.eval::<Value>(focus, &args).await?;
-            press(&page, key).await?;
+            press(&page, keys).await?;
             driver.enter_default_frame().await?;
             until(format!("slide {expected} is shown"), TIMEOUT, || async {
                 Ok((page.eval::<u64>(slide, &[]).await? == expected).then_some(()))

@@ -32,6 +32,19 @@ pub(crate) async fn focus_element(page: &Page, id: &str) -> Result<()> {
 }
 
 #[tokio::test]
+async fn space_key_does_not_answer_after_a_click_in_a_lesson() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&lesson=majority-quorum&step=2").await?;
+        wait_for_focus(&page, "lesson-task-ready").await?;
+        page.click(&by("lesson-next")).await?;
+        wait_for_focus(&page, "lesson-answer").await?;
+        press(&page, " ").await?;
+        page.wait_for_frame("the simulation runs", |frame| frame.pace.running.then_some(())).await
+    })
+    .await
+}
+
+#[tokio::test]
 async fn space_key_pauses_instead_of_pressing_last_clicked_button() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;

@@ -149,6 +149,7 @@ pub(super) fn press_until_unhandled(browser: &mut Browser, key: &str) -> Vec<usi
 fn embed_steps_with_keys_and_passes_them_on_at_its_ends() {
     for (query, next, back) in [
         ("scenario=figure-8", "ArrowRight", "ArrowLeft"),
+        ("scenario=figure-8", "PageDown", "PageUp"),
         ("scenario=figure-8&show=stage+operations", "ArrowRight", "ArrowLeft"),
         ("scenario=figure-8&show=stage+operations", "PageDown", "PageUp"),
     ] {

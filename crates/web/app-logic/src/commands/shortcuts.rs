@@ -50,8 +50,9 @@ pub fn msg_for_key(press: &KeyPress, page: &Page) -> Option<Msg> {
         return None;
     }
     let is_plain = !press.modified && press.focus != Focus::Text && page.overlay.is_none();
-    let is_arrow = matches!(press.key.as_str(), "ArrowLeft" | "ArrowRight");
-    if page.session.setup.embed && is_plain && is_arrow && !page.presenter.on {
+    // A presentation remote sends either pair.
+    let is_step = matches!(press.key.as_str(), "ArrowLeft" | "ArrowRight" | "PageUp" | "PageDown");
+    if page.session.setup.embed && is_plain && is_step && !page.presenter.on {
         return msg_for_waypoint_key(&press.key, page);
     }
     let is_quiet_figure = page.session.setup.embed && Figure::new(page).is_quiet();

@@ -53,6 +53,17 @@ fn use_clicked_button() -> Rc<RefCell<Option<Element>>> {
         move |event| {
             let has_left = closest(event, "button") != *clicked.borrow();
             if has_left && closest(event, POPUPS).is_none() {
+                // A lesson moves the focus by itself.
+                let follows = clicked.borrow().is_some() && closest(event, ".lesson").is_some();
+                clicked.replace(event.target_dyn_into().filter(|_| follows));
+            }
+        }
+    });
+    use_window_event("keydown", {
+        let clicked = clicked.clone();
+        move |event| {
+            let key = event.dyn_ref().map(KeyboardEvent::key);
+            if matches!(key.as_deref(), Some("Tab" | "Enter")) {
                 clicked.take();
             }
         }

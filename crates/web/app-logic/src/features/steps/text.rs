@@ -157,7 +157,8 @@ pub(crate) fn describe_step(step: &Step) -> StepDetails {
 /// Why the step matters.
 pub(super) fn note(step: &Step) -> Option<Message> {
     Some(Message::new(match &step.kind {
-        StepKind::Requested(_) | StepKind::Accepted | StepKind::Elected { .. } => return None,
+        StepKind::Requested(_) | StepKind::Accepted => return None,
+        StepKind::Elected { .. } => key!("steps-elected-note"),
         StepKind::AskedForIds => key!("steps-asked-for-ids-note"),
         StepKind::Proposed { has_callback: true, .. } => key!("steps-proposed-callback-note"),
         StepKind::Proposed { command: Some(EntrySummary::NoOp), .. } => {

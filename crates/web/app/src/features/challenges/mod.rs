@@ -49,7 +49,7 @@ pub fn ChallengePanel() -> Html {
                 <h2 class="lesson__title">{ &title }</h2>
             </header>
             <div class="lesson__body" tabindex="0" role="group" data-scrolls=""
-                aria-label={t.t(key!("challenge-label"))}>
+                data-testid="challenge-text" aria-label={t.t(key!("challenge-label"))}>
                 <Translatable version={format!("{title} {:?}", view.state)}>
                     if let Some(rule) = &view.rule {
                         <p class="challenge__rule">

@@ -1,5 +1,6 @@
 guide-first-steps = First steps
 guide-write = Write a value
+guide-write-line = Raft keeps copies of data in sync. Write a value
 guide-write-hint = Raft keeps the same data on several servers, even when some fail. Watch a value reach each one.
 guide-inside = Follow it step by step
 guide-inside-hint = See what each store saves and sends. Then come back to this tab.

@@ -2,7 +2,7 @@
 
 use app_logic::{
     Msg, commands,
-    features::guide::{self, GuideMsg},
+    features::guide::{self, GuideMsg, Step},
     text::Message,
 };
 use i18n::{key, message};
@@ -19,7 +19,12 @@ pub fn GuideLine() -> Html {
     let position = steps.iter().position(|step| !step.is_done);
     let current = position.map(|position| &steps[position]);
 
-    let title = current.map_or(key!("guide-lessons"), |view| view.step.label());
+    let title = match current {
+        // There is no room for a hint, and the first one says what Raft is for.
+        Some(view) if view.step == Step::Write => key!("guide-write-line"),
+        Some(view) => view.step.label(),
+        None => key!("guide-lessons"),
+    };
     let action = match current {
         Some(view) => view.action.clone(),
         None => Ok(Msg::Run(commands::LEARN.command())),

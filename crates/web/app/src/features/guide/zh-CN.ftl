@@ -1,5 +1,6 @@
 guide-first-steps = 入门步骤
 guide-write = 写入一个值
+guide-write-line = Raft 让数据的多个副本保持一致。写入一个值
 guide-write-hint = Raft 让多台服务器保存相同的数据，即使其中一些发生故障。看一个值如何到达每一台。
 guide-inside = 逐步查看这次写入
 guide-inside-hint = 看每个节点保存和发送了什么，然后回到此标签页。

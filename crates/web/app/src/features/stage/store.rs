@@ -37,7 +37,8 @@ const fn shape_class(shape: Shape) -> Option<&'static str> {
         Shape::PreCandidate => Some("store--pre-candidate"),
         Shape::Empty => Some("store--empty"),
         Shape::Down => Some("store--down"),
-        Shape::Follower | Shape::Candidate | Shape::Learner => None,
+        Shape::Learner => Some("store--learner"),
+        Shape::Follower | Shape::Candidate => None,
     }
 }
 

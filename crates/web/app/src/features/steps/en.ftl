@@ -63,6 +63,7 @@ steps-asked-for-ids-note = New peers and regions need IDs that are unique in the
 steps-proposed = { $store } proposes entry { $index }
 steps-proposed-note = The entry is only in memory. It takes effect when it is applied, like any write.
 steps-proposed-probe-note = This probe shows which voters can save entries, before a change relies on them. It is our addition to Raft.
+steps-elected-note = A new leader usually appends an empty entry, a no-op. Committing it also commits all earlier entries.
 steps-proposed-no-op-note = The entry is empty. A leader appends one after its election, to test its followers before a membership change, or so that a requested snapshot is ahead of its receiver.
 steps-proposed-callback = { $store } proposes entry { $index } and keeps its callback
 steps-proposed-callback-note = The callback waits in memory under this index and term. It answers the client when that index is applied.

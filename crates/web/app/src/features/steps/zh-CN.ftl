@@ -63,6 +63,7 @@ steps-asked-for-ids-note = 新的 Peer 和 Region 需要在整个集群中唯一
 steps-proposed = { $store } 提议日志 { $index }
 steps-proposed-note = 这条日志还只在内存中。和普通写入一样，它在应用时才生效。
 steps-proposed-probe-note = 这条探测日志在变更之前确认哪些投票成员能保存条目。它是我们对 Raft 的补充。
+steps-elected-note = 新 Leader 通常会追加一个空条目，即 no-op。它一旦提交，之前的所有条目也随之提交。
 steps-proposed-no-op-note = 这是一条空日志。Leader 会在当选后、在成员变更前探测 Follower 时，或为了让请求的快照比接收方更新而追加它。
 steps-proposed-callback = { $store } 提议日志 { $index } 并保存回调
 steps-proposed-callback-note = 回调以这个索引和任期为键保存在内存中，在该索引被应用时应答客户端。
