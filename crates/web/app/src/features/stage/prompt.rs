@@ -3,7 +3,7 @@ use app_logic::{
     features::stage::{Prompt, Rect, StageMsg, Tool},
 };
 use i18n::key;
-use ui::browser::document;
+use ui::browser::{document, focused_element};
 use ui::{Button, Variant};
 use wasm_bindgen::JsCast;
 use web_sys::HtmlElement;
@@ -76,10 +76,9 @@ fn focus_confirm_button() -> impl FnOnce() {
     let previous = document().active_element();
     focus(document().get_element_by_id(CONFIRM_ID));
     move || {
-        let is_unclaimed = document().active_element() == document().body().map(Into::into);
-        let is_confirm =
-            document().active_element().is_some_and(|active| active.id() == CONFIRM_ID);
-        if is_unclaimed || is_confirm {
+        let is_unclaimed =
+            focused_element().is_none_or(|control| control.matches(".prompt *") == Ok(true));
+        if is_unclaimed {
             focus(previous);
         }
     }
