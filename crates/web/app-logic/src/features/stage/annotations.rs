@@ -117,13 +117,8 @@ fn place_count(layout: &Layout, space: &mut FreeSpace, place: &Place) -> Option<
         let distance = |other: &Place| rect.closest_to(other.center).distance(other.center);
         layout.places.iter().all(|other| distance(place) <= distance(other))
     };
-    let from_center = |point: Point| point.distance(layout.ring.center());
-    let is_outside = |rect: Rect| from_center(rect.center()) >= from_center(place.center);
     let wanted = Rect::around(outside, COUNT_WIDTH, LINE_HEIGHT);
-    let reach = 2.0 * layout.store_radius + COUNT_WIDTH;
-    space
-        .take(wanted, reach, |rect| is_nearest(rect) && is_outside(rect))
-        .or_else(|| space.take(wanted, reach, is_nearest))
+    space.take(wanted, 2.0 * layout.store_radius + COUNT_WIDTH, is_nearest)
 }
 
 fn place_menu_button(layout: &Layout, space: &mut FreeSpace, store: StoreId) -> Option<Rect> {
