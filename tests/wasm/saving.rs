@@ -487,6 +487,8 @@ mod wiping {
     async fn retried_save_does_not_undo_reset() {
         let cluster = open_paused("overtake").await;
         save_latency(&cluster, 21).await;
+        // A reset locks only the disks that exist.
+        wait_until("disk of S1", async || database_exists(&disk("overtake")).await).await;
         let blocker = block_table(&database("overtake"), "cluster").await;
         cluster.controls.fail_writes(IO_ERROR).await;
         cluster.act(set_latency(22)).await;

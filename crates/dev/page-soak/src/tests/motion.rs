@@ -109,3 +109,15 @@ fn result_of_click_does_not_wait_for_picture() {
     browser.send(Msg::Confirm(commands::CRASH.on(store)));
     assert_eq!(Scene::new(&browser.page).leader(), None);
 }
+
+#[test]
+fn goal_is_reported_with_the_frame_that_reaches_it() {
+    let mut browser =
+        with_motion(open_embed("stores=3&goal=leads(S1)+or+leads(S2)+or+leads(S3)&speed=0.1"));
+    let is_reported = (0..600).any(|_| {
+        browser.wait_ms(100);
+        browser.host_messages.iter().any(|message| message.contains(r#""event":"goal""#))
+    });
+    assert!(is_reported);
+    assert!(browser.page.cluster().leader().is_some());
+}

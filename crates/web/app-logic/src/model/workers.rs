@@ -20,6 +20,13 @@ use crate::{
 impl Model {
     pub(super) fn on_lesson_message(&mut self, message: FromLesson) {
         let expects_file = self.session.queries.is_pending(&Purpose::File);
+        // These are about the newest frame, and a host page may ask for its state or a link next.
+        if matches!(message, FromLesson::Line { .. } | FromLesson::Goal(_))
+            && self.session.is_present()
+        {
+            self.page.session.advance_playhead_to_target();
+            self.display_reached_frames();
+        }
         match message {
             FromLesson::Show(view) => self.lesson_view = Some(view),
             FromLesson::Index(index) => self.request(LessonMsg::Index(index)),

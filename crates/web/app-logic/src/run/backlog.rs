@@ -55,7 +55,7 @@ impl Session {
         if self.has_motion && is_continuation && transition == Transition::Play {
             self.backlog.playhead.play(previous.now, next.now, real_ms);
         } else {
-            self.backlog.playhead = Playhead::default();
+            self.advance_playhead_to_target();
         }
         self.backlog.earlier.push_back(previous);
     }
@@ -70,6 +70,11 @@ impl Session {
         };
         self.effects.push(Effect::AwaitPlayhead { ms: ms.ceil() as u32 });
         None
+    }
+
+    /// Makes every frame of the backlog due.
+    pub(crate) fn advance_playhead_to_target(&mut self) {
+        self.backlog.playhead = Playhead::default();
     }
 
     /// Displays the target frame at once.

@@ -99,7 +99,9 @@ impl Attempt {
             ChallengeMsg::Judged(judgment) => self.judgment = Some(judgment),
             ChallengeMsg::JudgingFailed => self.failed_after = Some(session.challenge.moves),
             ChallengeMsg::Sync => {
-                let now = session.live.newest.as_ref().map(|frame| frame.now);
+                // A verdict waits for its picture, unless the reader is looking at the past.
+                let present = session.frame().filter(|_| session.is_present());
+                let now = present.or(session.live.newest.as_ref()).map(|frame| frame.now);
                 if let Some(judgment) = self
                     .judgment
                     .take_if(|judged| Some(judged.at) <= now || judged.verdict.is_none())
