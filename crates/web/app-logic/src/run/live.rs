@@ -38,9 +38,10 @@ impl Session {
         }
         self.live.history.record(&frame);
         if self.is_present() {
-            // The result of a click must not wait for the animation, and no run leads into another.
+            // The result of a click must not wait for the animation, nor must a run's start.
+            let is_start = is_first || !self.opening.is_ready();
             let transition =
-                if has_action || is_first { Transition::Jump } else { Transition::Play };
+                if has_action || is_start { Transition::Jump } else { Transition::Play };
             self.approach(&frame, transition, real_ms);
         }
         self.live.newest = Some(Rc::new(frame));
