@@ -60,7 +60,7 @@ const GOALS: &[(&str, f64)] = &[
 
 /// The targets that are multiples of the floor.
 const RELATIVE_GOALS: &[(&str, f64)] = &[
-    ("first screen, CPU", 1.3),
+    ("resting, CPU", 1.3),
     ("writing, CPU", 2.0),
     ("200/s, CPU", 2.0),
     ("200/s to 1,000 keys, CPU", 2.0),
