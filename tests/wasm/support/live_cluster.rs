@@ -24,7 +24,7 @@ use types::{
     store::{AdminCommand, AdminRequest, ColumnFamily, Command, CommandResult, Region},
 };
 
-use super::{controls::Controls, poll, spawn_worker, storage::load_disk};
+use super::{controls::Controls, poll, spawn::spawn_worker, storage::load_disk};
 
 /// The region that every cluster starts with.
 pub(crate) const FIRST_REGION: RegionId = RegionId::new(1);
@@ -306,10 +306,14 @@ impl LiveCluster {
         assert_eq!(result, CommandResult::Get { value });
     }
 
-    /// Waits until the first region has a leader whose whole log is committed, and returns its
-    /// store.
+    /// Waits until every store has started and the first region has a leader whose whole log is
+    /// committed, and returns its store.
     pub(crate) async fn wait_for_leader(&self) -> StoreId {
         let leader = |frame: &Frame| {
+            // A majority can elect a leader before the last store has created its database.
+            if frame.stores.iter().any(|store| store.status == ProcessStatus::Starting) {
+                return None;
+            }
             let running = frame.stores.iter().filter(|store| store.status == ProcessStatus::Up);
             let leaders = running.filter(|store| store.role == Role::Leader);
             let leader = leaders.max_by_key(|store| store.term)?;

@@ -14,7 +14,7 @@ use types::{
 };
 use worker::wire::{FromStore, Open, StoreDisk, ToStore};
 
-use super::{controls::Controls, poll, spawn_worker};
+use super::{controls::Controls, poll, spawn::spawn_worker};
 
 const STORE: StoreId = StoreId::new(1);
 /// The disk of a store that starts for the first time.

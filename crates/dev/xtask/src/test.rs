@@ -99,7 +99,7 @@ enum Group {
     Core,
     /// End-to-end tests in Chromium.
     E2eChromium,
-    /// The `chromium` group's tests in Firefox. Components and saving need `--extended`.
+    /// The `chromium` group's tests in Firefox. Components run only with `--extended`.
     Firefox,
     /// End-to-end tests in Firefox.
     E2eFirefox,
@@ -337,15 +337,11 @@ impl TestEnvironment {
             Group::Go => run_go_tests(options, self.go.as_deref(), steps),
             Group::Chromium | Group::Firefox => {
                 // Browsers differ mostly in their workers and IndexedDB.
-                let is_partial =
+                let skips_components =
                     group == Group::Firefox && !options.extended && options.rest.is_empty();
-                let targets = if is_partial { "--test wasm" } else { "--tests" };
+                let targets = if skips_components { "--test wasm" } else { "--tests" };
                 let selection = format!("--package tests {targets}");
                 let mut command = self.wasm_test_command(group, &selection)?;
-                if is_partial {
-                    // These sometimes stall in Firefox. See "Known problems" in `tests/README.md`.
-                    command.args(["--skip", "saving::"]);
-                }
                 run_test_command(group.title(), command.args(options.test_binary_args()), steps)
             }
             // Skip the `#[ignore]` tests. They only repeat other tests with more seeds, and already

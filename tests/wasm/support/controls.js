@@ -1,5 +1,5 @@
 // Lets a test cause the browser's failures inside a worker, and decide when its timers fire. The
-// databases and transactions are real. `support/controls.rs` calls these and documents them.
+// databases and transactions are real. `controls.rs` calls these and documents them.
 
 const connections = new Set();
 let failure = null;
