@@ -11,7 +11,7 @@ pub struct Report {
     pub title: Text,
     /// The state of the search, which continues meanwhile.
     pub search: Vec<Text>,
-    /// The ways to other failed runs.
+    /// The links to other failed runs.
     pub buttons: Vec<Button>,
     /// Whether the user must open a new build themselves, because no kit is watching.
     pub offers_reload: bool,

@@ -1,4 +1,4 @@
-//! The frame around the findings of one run: its title, and the ways to other runs.
+//! The frame around the findings of one run: its title, and the links to other runs.
 
 use i18n::{Arg, Message, key, message};
 use lab::{Bug, RunResult};

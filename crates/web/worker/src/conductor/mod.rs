@@ -42,7 +42,7 @@ use worker_pool::{WorkerId, WorkerPool};
 const PAGE: port::Server<ToConductor, FromConductor> = port::Server::NEW;
 
 /// Number of servers in the default cluster: five stores and a scheduler.
-const DEFAULT_NODE_COUNT: usize = 6;
+const DEFAULT_SERVER_COUNT: usize = 6;
 
 /// Starts the conductor. If `is_simulated` is set, the stores run in this worker with in-memory
 /// disks.
@@ -67,7 +67,7 @@ fn start_conductor(is_simulated: bool, resume: Option<ResumeFn>) {
     });
     // Worker startup dominates load time, so start the store workers before the page opens a
     // cluster.
-    host.pool.borrow_mut().spawn_spares(DEFAULT_NODE_COUNT);
+    host.pool.borrow_mut().spawn_spares(DEFAULT_SERVER_COUNT);
     port::listen(move |data| {
         match PAGE.decode(data) {
             Ok(message) => host.on_page_message(message),

@@ -1,4 +1,4 @@
-//! A possible cause of a symptom, its fix, and the ways to watch it.
+//! A possible cause of a symptom, its fix, and the links for watching it.
 
 use std::rc::Rc;
 
