@@ -113,7 +113,8 @@ impl Model {
         if session.setup.embed && !session.is_challenge() || self.reload.pending.is_some() {
             return self.reload.pending.clone();
         }
-        let frame = session.frame()?;
+        // The picture may still be catching up, and a pause would then be restored as the past.
+        let frame = session.target_frame()?;
         let live = session.live.newest.as_ref()?;
         let recording = match (session.player(), session.newest_frame()) {
             (Some(player), Some(newest)) if session.shows_recording() => Some(ShownRecording {

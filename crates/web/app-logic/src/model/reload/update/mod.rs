@@ -115,7 +115,7 @@ impl Model {
     /// unloaded cannot wait for a worker, so it needs the recording in advance.
     pub(in crate::model) fn autosave_challenge(&mut self) {
         let Self { page: Page { session, real_ms, .. }, reload, .. } = self;
-        let Some(frame) = session.frame() else {
+        let Some(frame) = session.live.newest.as_ref() else {
             return;
         };
         let standing = session.challenge;

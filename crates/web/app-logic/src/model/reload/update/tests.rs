@@ -106,6 +106,24 @@ fn reload_restores_paused_moment_and_accepts_commands() {
     assert!(model.session.is_present());
 }
 
+/// Receives a frame in which the cluster has paused, and which the picture has yet to reach.
+fn pause_ahead_of_picture(model: &mut Model, now: u64) -> Vec<ToConductor> {
+    model.update(Event::Motion(true), 0.0);
+    let mut paused = paused_frame(now);
+    paused.pace.last_change = paused.now;
+    let messages = receive(model, FromConductor::Frame(Box::new(paused)));
+    assert!(model.session.has_backlog());
+    messages
+}
+
+#[test]
+fn reload_restores_pause_that_picture_had_not_reached() {
+    let mut old = open_page(frame(1_000));
+    pause_ahead_of_picture(&mut old, 5_000);
+    let moment = old.view_state().and_then(|view| view.moment);
+    assert_eq!(moment.map(|moment| moment.now), Some(VirtualTime::new(5_000)));
+}
+
 #[test]
 fn replaying_copy_shows_and_saves_default_speed() {
     let replayed = |now| Frame { pace: Pace::default(), ..frame(now) };
@@ -176,6 +194,20 @@ fn saved_state_of_solved_challenge() -> Option<ViewState> {
     view.challenge.as_mut()?.standing.verdict =
         Some(protocol::challenge::ChallengeVerdict::Won(None));
     Some(view)
+}
+
+#[test]
+fn pause_of_challenge_is_saved_before_picture_reaches_it() {
+    let (mut model, _) = open_challenge(None);
+    receive(&mut model, FromConductor::Scripted(Ok(false)));
+    let result = Ok(frames::action::ActionOutcome::Done);
+    let messages = receive(&mut model, FromConductor::Acted { id: 0, result });
+    let (id, _) = find_replay_job(&messages).expect("the page requests the recording");
+    receive(&mut model, FromConductor::Replay { id, result: Ok(ReplayResult::Link(vec![7])) });
+
+    let messages = pause_ahead_of_picture(&mut model, 9_000);
+    let job = find_replay_job(&messages).map(|(_, job)| job);
+    assert_eq!(job, Some(&ReplayJob::Share { is_live: true }));
 }
 
 #[test]
