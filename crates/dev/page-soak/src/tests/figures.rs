@@ -12,6 +12,7 @@ use app_logic::{
         challenges::ChallengeView,
         checks::{Report, Status},
         embed::{CaptionsView, Figure, reset_figure},
+        events::EventView,
         map::StageMode,
         playback::PlayerMsg,
         regions::RegionMsg,
@@ -292,5 +293,15 @@ fn link_and_figure_report_the_stall_that_their_author_saw() {
         assert!(reader.page.session.shows_recording());
         assert_eq!(status(&reader.page), status(&author.page));
         assert!(Report::new(&reader.page).stall.is_some());
+    }
+}
+
+#[test]
+fn events_of_every_figure_are_listed_by_time() {
+    for id in BUILT_IN_SCENARIOS {
+        let events = EventView::list(&open(id).page, usize::MAX);
+        for (above, below) in events.iter().zip(&events[1..]) {
+            assert!(above.at >= below.at, "{id}: {above:?} is above {below:?}");
+        }
     }
 }

@@ -212,14 +212,23 @@ pub struct Feed {
 impl Feed {
     /// Records the facts, disk activity and peers of a frame.
     pub fn record(&mut self, frame: &Frame) {
+        self.record_remainder(frame, &frame.facts);
+    }
+
+    /// Like [`Feed::record`], where `facts` are those of the frame that are not recorded yet.
+    pub(super) fn record_remainder(&mut self, frame: &Frame, facts: &[FactFrame]) {
         if frame.facts_skipped > 0 {
             self.record_skipped(frame.now, frame.facts_skipped);
         }
-        for fact in frame.facts.iter().filter(|fact| is_listed(&fact.fact.body)) {
-            self.record_fact(fact);
-        }
+        self.record_facts(facts);
         self.sample_writes(frame);
         self.record_peers(frame);
+    }
+
+    pub(super) fn record_facts(&mut self, facts: &[FactFrame]) {
+        for fact in facts.iter().filter(|fact| is_listed(&fact.fact.body)) {
+            self.record_fact(fact);
+        }
     }
 
     pub(crate) fn record_reload(&mut self, now: VirtualTime) {

@@ -7,7 +7,7 @@ pub mod timeline;
 
 use std::collections::BTreeMap;
 
-use frames::{Frame, ProcessStatus, StoreFrame, TimedAction, action::Action};
+use frames::{FactFrame, Frame, ProcessStatus, StoreFrame, TimedAction, action::Action};
 use types::{
     id::StoreId,
     time::{US_PER_MS, VirtualTime},
@@ -38,25 +38,35 @@ impl History {
         let mut actions = actions.iter().peekable();
         let mut blocked = Vec::new();
         for frame in frames {
+            // A frame spans some time, so its facts may come before and after an action.
+            let mut facts = frame.facts.as_slice();
             while let Some(TimedAction { at, action }) =
                 actions.next_if(|next| next.at <= frame.now)
             {
+                let (earlier, later) = facts.split_at(facts.partition_point(|fact| fact.at < *at));
+                history.feed.record_facts(earlier);
+                facts = later;
                 history.feed.record_action(*at, action, &blocked);
                 if let Action::Block { links } = action {
                     blocked.clone_from(links);
                 }
             }
             blocked.clone_from(&frame.blocked);
-            history.record(frame);
+            history.record_remainder(frame, facts);
         }
         history
     }
 
     /// Adds what happened since the previous frame.
     pub(crate) fn record(&mut self, frame: &Frame) {
+        self.record_remainder(frame, &frame.facts);
+    }
+
+    /// Like [`History::record`], where `facts` are those that the feed does not have yet.
+    fn record_remainder(&mut self, frame: &Frame, facts: &[FactFrame]) {
         self.stalls.record(frame);
         self.known_since.get_or_insert(frame.now);
-        self.feed.record(frame);
+        self.feed.record_remainder(frame, facts);
         self.timeline.record(frame);
         self.timeline.add_marks(&self.feed);
     }
