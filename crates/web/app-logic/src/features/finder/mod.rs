@@ -54,10 +54,11 @@ impl Finder {
 
     /// Sets the displayed answer. If it lists the same symptoms as the previous answer, for example
     /// after a demo, the user's checklist is kept. Otherwise the checklist is reset, and a symptom
-    /// is expanded only if it is an exact match.
+    /// is expanded only if it is an exact match, or the only hit and inside a cause.
     pub(crate) fn set_answer(&mut self, answer: Answer) {
         let is_new = self.answer.as_ref().is_none_or(|old| old.found != answer.found);
-        let symptom = (answer.outcome == MatchQuality::Match).then_some(0);
+        let is_only_hit = matches!(&answer.found[..], [only] if only.matched_cause.is_some());
+        let symptom = (answer.outcome == MatchQuality::Match || is_only_hit).then_some(0);
         self.answer = Some(Rc::new(answer));
         self.failure = None;
         if is_new {

@@ -170,6 +170,14 @@ mod tests {
     }
 
     #[test]
+    fn only_hit_opens_at_its_cause() {
+        let mut model = open_page(frame(1_000));
+        search(&mut model, "checkSnapshot");
+        let cause = model.finder.expanded_cause().map(|cause| cause.id.as_str());
+        assert_eq!(cause, Some("range-not-claimed"));
+    }
+
+    #[test]
     fn ruled_out_causes_persist_until_symptom_changes() {
         let mut model = open_page(frame(1_000));
         expand_cause(&mut model, "panic: request timeout", "last-two");
