@@ -40,6 +40,7 @@ pub struct Subjects {
     pub selected: Option<StoreId>,
     /// The leaders and candidates. They keep room for a count, so that no label moves for a write.
     pub counters: Vec<StoreId>,
+    pub has_scheduler: bool,
 }
 
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -62,12 +63,15 @@ impl Annotations {
     pub fn new(layout: &Layout, subjects: &Subjects) -> Self {
         let mut space = layout.free_space();
         let cuts = cut_lines(layout, &subjects.groups);
-        let counts = layout
-            .places
-            .iter()
-            .filter(|place| place.label.is_none() && subjects.counters.contains(&place.store))
-            .filter_map(|place| Some((place.store, place_count(layout, &mut space, place)?)))
+        let counters =
+            || layout.places.iter().filter(|place| subjects.counters.contains(&place.store));
+        let mut room = room_for_counts(layout, subjects.has_scheduler);
+        let counts: BTreeMap<StoreId, Rect> = counters()
+            .filter(|place| place.label.is_none())
+            .filter_map(|place| Some((place.store, place_count(layout, &mut room, place)?)))
             .collect();
+        space.obstacles.extend(counts.values().map(|count| count.grown(1.0)));
+        space.obstacles.extend(counters().filter_map(|place| place.label).map(with_count));
         let menu_button =
             subjects.selected.and_then(|store| place_menu_button(layout, &mut space, store));
         let joint = subjects.joint_voters.and_then(|voters| {
@@ -110,6 +114,21 @@ fn place_label(
     })
 }
 
+/// The room that a store's label needs for a count and a note of two lines.
+fn with_count(label: Rect) -> Rect {
+    Rect::around(label.center(), label.width, label.height + 2.0 * LINE_HEIGHT)
+}
+
+/// The outer side of a store is tight, so a count may also use the place of an absent scheduler,
+/// and the lower corners of a store's square. The upper ones have badges.
+fn room_for_counts(layout: &Layout, has_scheduler: bool) -> FreeSpace {
+    let upper_half = |place| Rect { height: layout.store_radius, ..layout.store_rect(place) };
+    let stores = layout.places.iter().map(|place| upper_half(place).grown(2.0));
+    let actors = [Some(layout.client), has_scheduler.then_some(layout.scheduler)];
+    let obstacles = stores.chain(actors.into_iter().flatten()).collect();
+    FreeSpace { obstacles, ..layout.free_space() }
+}
+
 /// Places the count on the outer side of its store, where no messages are, or else as near as fits.
 fn place_count(layout: &Layout, space: &mut FreeSpace, place: &Place) -> Option<Rect> {
     let outside = place.center.toward(layout.ring.center(), -layout.store_radius - LINE_HEIGHT);
@@ -118,7 +137,15 @@ fn place_count(layout: &Layout, space: &mut FreeSpace, place: &Place) -> Option<
         layout.places.iter().all(|other| distance(place) <= distance(other))
     };
     let wanted = Rect::around(outside, COUNT_WIDTH, LINE_HEIGHT);
-    space.take(wanted, 2.0 * layout.store_radius + COUNT_WIDTH, is_nearest)
+    let reach = 2.0 * layout.store_radius + COUNT_WIDTH;
+    let fits = |rect| layout.is_clear_of_stores(rect) && is_nearest(rect);
+    let is_off_links = |rect: Rect| {
+        let with_margin = rect.grown(layout.message_radius());
+        !links_of(layout, &[place.store]).any(|link| with_margin.is_crossed_by(link))
+    };
+    space
+        .take(wanted, reach, |rect| fits(rect) && is_off_links(rect))
+        .or_else(|| space.take(wanted, reach, fits))
 }
 
 fn place_menu_button(layout: &Layout, space: &mut FreeSpace, store: StoreId) -> Option<Rect> {
@@ -298,7 +325,6 @@ mod tests {
         boxes.extend(layout.places.iter().map(|place| layout.store_rect(place)));
         boxes.extend(layout.places.iter().filter_map(|place| place.label));
         boxes.extend(slots.map(|slot| slot.rect).chain(annotations.menu_button));
-        boxes.extend(annotations.counts.values());
         boxes
     }
 
@@ -315,6 +341,7 @@ mod tests {
                         joint_voters: Some(3),
                         selected: stores.last().copied(),
                         counters: vec![stores[0]],
+                        has_scheduler: true,
                         ..Subjects::default()
                     };
                     let annotations = Annotations::new(&layout, &subjects);
@@ -326,6 +353,15 @@ mod tests {
                         assert!(layout.bounds.contains(*rect), "{case}: {rect:?} is clipped");
                         let other = boxes[..index].iter().find(|other| other.overlaps(*rect));
                         assert_eq!(other, None, "{case}: {rect:?} overlaps");
+                    }
+                    // A count may reach into the corner of a store's square.
+                    let is_store = |rect: &&Rect| {
+                        layout.places.iter().any(|place| layout.store_rect(place) == **rect)
+                    };
+                    for count in annotations.counts.into_values() {
+                        let mut others = boxes.iter().filter(|rect| !is_store(rect));
+                        assert!(layout.is_clear_of_stores(count), "{case}");
+                        assert_eq!(others.find(|other| other.overlaps(count)), None, "{case}");
                     }
                 }
             }
@@ -344,6 +380,33 @@ mod tests {
                 }
             }
         }
+    }
+
+    #[test]
+    fn counts_of_a_figure_are_off_the_links_on_a_phone_and_a_projector() {
+        for (width, height) in [(390.0, 423.0), (576.0, 304.0)] {
+            let layout = Layout::new(width, height, &ids(5));
+            for store in ids(5) {
+                let subjects = Subjects { counters: vec![store], ..Subjects::default() };
+                let count = Annotations::new(&layout, &subjects).counts[&store];
+                let with_margin = count.grown(layout.message_radius());
+                let is_in_way =
+                    links_of(&layout, &[store]).any(|link| with_margin.is_crossed_by(link));
+                assert!(!is_in_way, "{store} at {width}x{height}");
+            }
+        }
+    }
+
+    #[test]
+    fn side_label_leaves_room_for_the_count_in_a_leaders_label() {
+        let stores = ids(3);
+        let layout = Layout::new(770.0, 365.0, &stores);
+        let (groups, counters) = (partition(&stores, 1), vec![stores[0]]);
+        let subjects =
+            Subjects { groups, counters, selected: Some(stores[0]), ..Subjects::default() };
+        let side = Annotations::new(&layout, &subjects).group_labels[0].expect("a label");
+        let leader = layout.places[0].label.expect("a label");
+        assert!(!side.rect.overlaps(with_count(leader)), "{side:?}");
     }
 
     #[test]

@@ -69,6 +69,7 @@ impl Subjects {
             joint_voters: joint.map(|voters| voters.old.len().max(voters.new.len())),
             selected: selection.store.filter(|_| prompt.is_none()),
             counters: counters.map(|store| store.id).collect(),
+            has_scheduler: scene.scheduler.is_some(),
         }
     }
 }
