@@ -1,9 +1,11 @@
 //! Tests of the first minute of a visit: the guide, a new cluster, and the event list.
 
+use app::features::guide::GuideLine;
 use app_logic::{Effect, features::guide::GuideMsg};
 use frames::action::Action;
 use protocol::{Goal, ReplayJob, ToConductor};
 use wasm_bindgen_test::wasm_bindgen_test;
+use yew::html;
 
 use crate::page::{Page, by};
 
@@ -35,6 +37,14 @@ async fn steps_tick_off_until_the_guide_is_finished() {
     page.click(&by("guide-dismiss")).await;
     assert!(!page.has_element(&by("tab-start")));
     assert!(page.take_effects().contains(&Effect::DismissGuide));
+}
+
+#[wasm_bindgen_test]
+async fn line_on_a_phone_starts_with_what_raft_is_for() {
+    let mut page = Page::with_leader("welcome=1").await;
+    page.set_view(html! { <GuideLine /> }).await;
+    let title = page.text(".guide-line__title");
+    assert!(title.starts_with("Raft keeps copies of data in sync."), "{title}");
 }
 
 /// `cargo xtask serve` does not build the lab, so a first visit must not lead there.

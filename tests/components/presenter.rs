@@ -29,3 +29,15 @@ async fn next_runs_until_next_important_event() {
     assert!(page.frame().now > crashed_at);
     assert_ne!(page.text(&by("headline")), caption);
 }
+
+#[wasm_bindgen_test]
+async fn long_logs_of_a_figure_show_only_terms() {
+    for (figure, is_compact) in [("figure-7", true), ("figure-8", false)] {
+        let mut page = Page::with_leader("stores=3").await;
+        page.enable_replays();
+        page.open_figure(figure).await;
+        page.press("f").await;
+        assert!(page.has_element(&by("presenter")));
+        assert_eq!(page.has_element(".logs--terms-only"), is_compact, "{figure}");
+    }
+}

@@ -48,6 +48,16 @@ async fn write_shows_ready_rows_and_tinykv_function() {
 }
 
 #[wasm_bindgen_test]
+async fn selected_no_op_explains_itself() {
+    let mut page = Page::with_leader("stores=3").await;
+    page.enable_replays();
+    page.run_ms(500).await;
+    page.click(&by("cell")).await;
+    let details = page.text(&by("report-details"));
+    assert!(details.contains("an empty entry, a no-op"), "{details}");
+}
+
+#[wasm_bindgen_test]
 async fn follower_acknowledges_after_its_transaction() {
     let mut page = open_steps_of_write("stores=3&scheduler=off").await;
     let side = page.read(|model| {

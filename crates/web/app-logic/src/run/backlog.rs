@@ -86,7 +86,7 @@ impl Session {
 #[cfg(test)]
 mod tests {
     use frames::action::Action;
-    use protocol::FromConductor;
+    use protocol::{FromConductor, scenario::ScenarioScript};
     use types::{raft::LogIndex, time::VirtualTime};
 
     use super::*;
@@ -95,6 +95,8 @@ mod tests {
         commands::tests::open_page,
         features::{events::EventView, stage::Scene},
         fixtures::frame,
+        run::Origin,
+        testing::{page_at_url, receive_frame, receive_hello, receive_opened, shown_time},
     };
 
     const INDEX: LogIndex = LogIndex::new(7);
@@ -140,5 +142,21 @@ mod tests {
     #[test]
     fn reduced_motion_displays_frame_at_once() {
         assert!(shows_commit(&receive_commit(false).0));
+    }
+
+    #[test]
+    fn preparation_of_scenario_is_not_played() {
+        let mut model = page_at_url("embed=1");
+        let script = ScenarioScript::parse("before = ['campaign S1']").expect("a valid script");
+        model.session.origin = Origin::Script(script);
+        model.update(Event::Motion(true), 0.0);
+        receive_hello(&mut model);
+        receive_opened(&mut model);
+        receive_frame(&mut model, frame(1_000));
+
+        let mut prepared = frame(900_000);
+        prepared.pace.last_change = prepared.now;
+        receive_frame(&mut model, prepared);
+        assert_eq!(shown_time(&model), 900_000);
     }
 }

@@ -33,6 +33,8 @@ const LOSS_MS: f64 = 1_500.0;
 const PULSE_MS: f64 = 300.0;
 /// How far from a moving message a press still selects it, in pixels.
 const HIT_MARGIN: f64 = 4.0;
+/// How long the page must go without input before it rests, in milliseconds.
+const REST_AFTER_MS: f64 = 60_000.0;
 
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct FlowLine {
@@ -252,10 +254,15 @@ impl Motion {
         self.is_playing(real_ms) || self.losses.values().any(is_traveling)
     }
 
-    /// Whether only timers and faint dots move, which need few frames per second. This changes
-    /// before a message appears, because the playhead lags behind the newest frame.
+    /// Whether a few pictures per second are enough, `idle_ms` after the last input.
     #[must_use]
-    pub fn is_routine(&self) -> bool {
+    pub fn may_rest(&self, idle_ms: f64) -> bool {
+        idle_ms >= REST_AFTER_MS && self.is_routine()
+    }
+
+    /// Whether only timers and faint dots move. This changes before a message appears, because the
+    /// playhead lags behind the newest frame.
+    fn is_routine(&self) -> bool {
         let is_routine = |flight: &Flight| flight.glyph.is_faint() || flight.message.held.is_some();
         self.actor_messages.is_empty() && self.dots.values().all(is_routine)
     }
@@ -388,6 +395,21 @@ mod tests {
         assert!(start.x < middle.x && middle.x < end.x);
         assert_eq!(end, later);
         assert!(motion.is_animating(150.0) && !motion.is_animating(400.0));
+    }
+
+    #[test]
+    fn heartbeats_rest_only_after_a_minute_without_input() {
+        for (significance, idle_ms, may_rest) in [
+            (Significance::Routine, 59_999.0, false),
+            (Significance::Routine, 60_000.0, true),
+            (Significance::Deposing, 60_000.0, false),
+        ] {
+            let mut frame = with_message(1_000);
+            frame.messages[0].significance = significance;
+            let mut motion = Motion::default();
+            push(&mut motion, &frame, 20, 0.0);
+            assert_eq!(motion.may_rest(idle_ms), may_rest, "{significance:?} at {idle_ms} ms");
+        }
     }
 
     #[test]

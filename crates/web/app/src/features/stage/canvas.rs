@@ -29,8 +29,6 @@ use crate::hooks::{
     use_media_query, use_pixel_ratio, use_reduced_motion, use_selector, use_translation,
 };
 
-/// How long the page must go without input before it rests, in milliseconds.
-const REST_AFTER_MS: f64 = 60_000.0;
 /// While the page rests, the time between two pictures that have only heartbeats and timers.
 /// Without a GPU, any picture is expensive, and a tab stays open for hours.
 const RESTING_INTERVAL_MS: u32 = 50;
@@ -203,7 +201,7 @@ fn draw(shared: &Rc<RefCell<Animation>>) {
     };
     animation.next_draw = if !animation.motion.is_animating(real_ms) {
         None
-    } else if animation.motion.is_routine() && real_ms - animation.last_input_ms >= REST_AFTER_MS {
+    } else if animation.motion.may_rest(real_ms - animation.last_input_ms) {
         Some(ScheduledDraw::Later { _handle: Timeout::new(RESTING_INTERVAL_MS, draw_again) })
     } else {
         Some(ScheduledDraw::NextRefresh { _handle: request_animation_frame(move |_| draw_again()) })
