@@ -15,6 +15,7 @@ mod lesson_runs;
 pub(crate) mod lessons;
 pub(crate) mod links;
 pub(crate) mod message_commands;
+mod motion;
 pub(crate) mod other_engines;
 pub(crate) mod past;
 pub(crate) mod random_clicks;
