@@ -305,3 +305,14 @@ fn events_of_every_figure_are_listed_by_time() {
         }
     }
 }
+
+/// The script crashes S3 at the instant at which S1 wins.
+#[test]
+fn action_is_listed_above_the_event_that_it_waited_for() {
+    let events = EventView::list(&open("snapshot").page, usize::MAX);
+    let position = |text: &str| {
+        let has_text = |event: &EventView| ENGLISH.translate(&event.text).contains(text);
+        events.iter().position(has_text).expect(text)
+    };
+    assert!(position("crashed S3") < position("became leader"));
+}

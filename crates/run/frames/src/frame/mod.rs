@@ -383,6 +383,8 @@ pub enum LossReason {
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct TimedAction {
     pub at: VirtualTime,
+    /// The last event before the action, which may have the same time.
+    pub after: EventId,
     pub action: Action,
 }
 

@@ -213,7 +213,12 @@ impl Playback {
         for segment in &self.recording.segments {
             for recorded in &segment.inputs {
                 if let ExternalInput::Act(action) = &recorded.input {
-                    actions.push(TimedAction { at: recorded.at.now, action: action.clone() });
+                    let after = EventId { segment: segment.segment, seq: recorded.at.seq };
+                    actions.push(TimedAction {
+                        at: recorded.at.now,
+                        after,
+                        action: action.clone(),
+                    });
                 }
             }
         }

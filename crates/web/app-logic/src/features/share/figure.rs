@@ -58,7 +58,7 @@ impl Draft {
 impl DraftStage {
     fn new(after: Option<VirtualTime>, frame: &Frame, actions: &[TimedAction]) -> Self {
         let mut suggestion = Vec::new();
-        for TimedAction { at, action } in actions {
+        for TimedAction { at, action, .. } in actions {
             if after.is_some_and(|after| after < *at && *at <= frame.now) {
                 suggestion.push(message!("share-figure-action", action = describe_action(action)));
             }

@@ -40,10 +40,11 @@ impl History {
         for frame in frames {
             // A frame spans some time, so its facts may come before and after an action.
             let mut facts = frame.facts.as_slice();
-            while let Some(TimedAction { at, action }) =
+            while let Some(TimedAction { at, after, action }) =
                 actions.next_if(|next| next.at <= frame.now)
             {
-                let (earlier, later) = facts.split_at(facts.partition_point(|fact| fact.at < *at));
+                let is_earlier = |fact: &&FactFrame| (fact.at, fact.fact.cause) <= (*at, *after);
+                let (earlier, later) = facts.split_at(facts.iter().take_while(is_earlier).count());
                 history.feed.record_facts(earlier);
                 facts = later;
                 history.feed.record_action(*at, action, &blocked);
