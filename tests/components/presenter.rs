@@ -31,7 +31,7 @@ async fn next_runs_until_next_important_event() {
 }
 
 #[wasm_bindgen_test]
-async fn long_logs_of_a_figure_show_only_terms() {
+async fn long_logs_of_a_figure_are_compact() {
     for (figure, is_compact) in [("figure-7", true), ("figure-8", false)] {
         let mut page = Page::with_leader("stores=3").await;
         page.enable_replays();
@@ -39,5 +39,6 @@ async fn long_logs_of_a_figure_show_only_terms() {
         page.press("f").await;
         assert!(page.has_element(&by("presenter")));
         assert_eq!(page.has_element(".logs--terms-only"), is_compact, "{figure}");
+        assert_eq!(page.has_element(".logs__header"), !is_compact, "{figure}");
     }
 }

@@ -82,10 +82,11 @@ async fn host_page_gets_the_state_of_a_preparation_and_of_a_goal_in_time() -> Re
     run_exclusive(|fixture| async move {
         let (_outer, page) = open_course_page(&fixture, "<body>", &Options::default()).await?;
 
+        // Its script elects S2, and then S1.
         let prepared = json!({ "scenario": "challenge-figure-8" });
         let leader: Option<u64> =
             page.eval_async(LEADER_AT_EVENT, &[prepared, json!("state")]).await?;
-        ensure!(leader.is_some(), "the first state is from before the preparation");
+        ensure!(leader == Some(1), "the first state is from the preparation: {leader:?}");
 
         let goal = json!({ "stores": 3, "goal": "leaders = 1", "speed": 0.5 });
         let leader: Option<u64> = page.eval_async(LEADER_AT_EVENT, &[goal, json!("goal")]).await?;
