@@ -72,7 +72,7 @@ async fn next_plays_one_stage_and_second_press_jumps() -> Result<()> {
         // Between these two stages, S1 runs for election.
         let jumped = press_next(&page, 2, "(c)").await?;
         ensure!(jumped.iter().all(|picture| picture.roles[0] != "candidate"), "{jumped:?}");
-        page.wait_for_data(&by("store").with("store", "1"), "role", "leader").await
+        page.wait_for_data(&by("store").with("store", "5"), "status", "crashed").await
     })
     .await
 }

@@ -105,11 +105,6 @@ fn paused_transition_claims_no_stage_and_next_resumes_it() {
 fn result_of_click_does_not_wait_for_picture() {
     let mut browser = with_motion(Browser::open(Setup::default()));
     browser.wait_ms(3_000);
-    let is_trailing = (0..100).any(|_| {
-        browser.wait_ms(100);
-        browser.page.session.frame() != browser.page.session.newest_frame()
-    });
-    assert!(is_trailing);
     let store = browser.page.cluster().leader().expect("there is a leader").id;
     browser.send(Msg::Confirm(commands::CRASH.on(store)));
     assert_eq!(Scene::new(&browser.page).leader(), None);

@@ -85,18 +85,21 @@ impl Session {
 
 #[cfg(test)]
 mod tests {
-    use frames::action::Action;
-    use protocol::{FromConductor, scenario::ScenarioScript};
+    use frames::action::{Action, ActionOutcome};
+    use protocol::{FromConductor, ToConductor, scenario::ScenarioScript};
     use types::{raft::LogIndex, time::VirtualTime};
 
     use super::*;
     use crate::{
-        Event, Model,
+        Event, Model, Msg,
         commands::tests::open_page,
         features::{events::EventView, stage::Scene},
         fixtures::frame,
         run::Origin,
-        testing::{page_at_url, receive_frame, receive_hello, receive_opened, shown_time},
+        testing::{
+            dispatch, page_at_url, receive, receive_frame, receive_hello, receive_opened, sent,
+            shown_time,
+        },
     };
 
     const INDEX: LogIndex = LogIndex::new(7);
@@ -158,5 +161,19 @@ mod tests {
         prepared.pace.last_change = prepared.now;
         receive_frame(&mut model, prepared);
         assert_eq!(shown_time(&model), 900_000);
+    }
+
+    #[test]
+    fn result_of_action_is_displayed_at_once() {
+        let mut model = open_page(frame(1_000));
+        model.update(Event::Motion(true), 0.0);
+        let messages = sent(&dispatch(&mut model, Msg::Act(Action::Heal)));
+        let [.., ToConductor::Act { id, .. }] = messages[..] else { panic!("{messages:?}") };
+        receive(&mut model, FromConductor::Acted { id, result: Ok(ActionOutcome::Done) });
+
+        let mut healed = frame(3_000);
+        healed.pace.last_change = healed.now;
+        receive_frame(&mut model, healed);
+        assert_eq!(shown_time(&model), 3_000);
     }
 }
