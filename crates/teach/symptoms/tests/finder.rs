@@ -72,7 +72,7 @@ fn error_line_identifies_its_course() {
     for (text, course, symptom) in [
         ("panic: request timeout", Course::TinyKv, "request-timeout"),
         ("find no region", Course::TinyKv, "no-region"),
-        ("logs were not trimmed (547 - 5 > 2*100)", Course::TinyKv, "logs-not-trimmed-tinykv"),
+        ("logs were not trimmed (420 - 5 > 2*100)", Course::TinyKv, "logs-not-trimmed-tinykv"),
         ("logs were not trimmed (8001 > 8*1000)", Course::Mit, "logs-not-trimmed-mit"),
         ("one(101) failed to reach agreement", Course::Mit, "no-agreement"),
         ("panic: need non-empty snapshot", Course::Etcd, "need-snapshot"),
