@@ -35,7 +35,7 @@ pub enum Glyph {
 }
 
 impl Glyph {
-    /// The symbol of a message that does not recede.
+    /// The symbol of a message that is drawn in full, unlike a routine heartbeat.
     fn of(message: &MessageFrame) -> Self {
         let is_refusal = message.fields.success == Some(false)
             || message.significance == Significance::Deposing
