@@ -2,10 +2,12 @@
 
 use app_logic::{
     Event, Msg, commands,
-    features::{bugs::open_demo, caption::Caption, playback::PlayerMsg, stage::Scene},
+    features::{
+        bugs::open_demo, caption::Caption, lessons::LessonMsg, playback::PlayerMsg, stage::Scene,
+    },
     run::setup::Setup,
 };
-use protocol::{BUG_DEMOS, BUILT_IN_SCENARIOS};
+use protocol::{BUG_DEMOS, BUILT_IN_SCENARIOS, lesson::Press};
 
 use super::{
     browser::Browser,
@@ -72,6 +74,41 @@ fn second_press_ends_transition_and_last_one_reaches_host() {
     assert_eq!(press_until_unhandled(&mut browser, "ArrowRight"), [1, 1, 2, 2, 3, 3]);
     assert!(!is_on_the_way(&browser) && !browser.page.session.is_running());
     assert_eq!(press_until_unhandled(&mut browser, "ArrowLeft"), [2, 1, 0]);
+}
+
+/// The player reaches a stage a moment before the picture does.
+#[test]
+fn second_press_at_end_of_transition_skips_no_stage() {
+    let mut browser = with_motion(open_embed("scenario=figure-8"));
+    for stage in ["(b)", "(c)", "(d)"] {
+        browser.send(PlayerMsg::Next);
+        while browser.page.session.is_playing() {
+            browser.wait_ms(100);
+        }
+        assert!(is_on_the_way(&browser));
+        assert!(browser.page.session.waypoint_position().is_some_and(|position| position.has_next));
+        browser.send(PlayerMsg::Next);
+        assert!(describe_stage(&browser.page).starts_with(stage));
+    }
+}
+
+#[test]
+fn play_command_continues_past_stage_of_next() {
+    let mut browser = with_motion(open_embed("scenario=figure-8"));
+    browser.send(PlayerMsg::Next);
+    browser.handle(Event::Host("raft-playground/1 7 play".to_owned()));
+    browser.wait_ms(60_000);
+    assert!(describe_stage(&browser.page).starts_with("(d)"));
+}
+
+#[test]
+fn lesson_does_not_offer_to_resume_a_finished_task() {
+    let mut browser = with_motion(Browser::open(Setup::from_query("?lesson=client-retries")));
+    browser.send(LessonMsg::Press(Press::Task(0)));
+    while browser.page.lessons.open.as_ref().is_some_and(|view| view.step == 0) {
+        assert!(browser.page.session.is_running() || !browser.page.lessons.can_pause());
+        browser.wait_ms(100);
+    }
 }
 
 #[test]

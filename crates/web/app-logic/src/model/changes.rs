@@ -28,7 +28,6 @@ impl Model {
         match change {
             SessionChange::Cluster => {
                 self.reload = Reload::default();
-                self.lesson_view = None;
                 self.page.session.queries.discard(&Purpose::File);
                 self.page.overlay = None;
                 self.request(SidePanelMsg::Close);

@@ -18,8 +18,6 @@ mod workers;
 
 use std::ops::Deref;
 
-use protocol::lesson::LessonView;
-
 use crate::{
     Effect, Event, Page,
     features::{
@@ -43,8 +41,6 @@ pub struct Preferences {
 pub struct Model {
     page: Page,
     reload: Reload,
-    /// What a lesson shows next, once the picture has caught up with its script.
-    lesson_view: Option<Box<LessonView>>,
     /// The requests that the current step has led to.
     requests: Vec<Request>,
 }

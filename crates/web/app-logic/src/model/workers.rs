@@ -28,7 +28,7 @@ impl Model {
             self.display_reached_frames();
         }
         match message {
-            FromLesson::Show(view) => self.lesson_view = Some(view),
+            FromLesson::Show(view) => self.page.lessons.upcoming = Some(view),
             FromLesson::Index(index) => self.request(LessonMsg::Index(index)),
             FromLesson::Passages { id, passages } => {
                 self.request(LessonMsg::Passages { id, passages });
@@ -60,7 +60,7 @@ impl Model {
         if session.has_backlog() && !session.is_running() {
             return;
         }
-        let Some(view) = self.lesson_view.take() else {
+        let Some(view) = self.page.lessons.upcoming.take() else {
             return;
         };
         opening::on_lesson_step(session, &view);

@@ -54,9 +54,9 @@ impl Player {
         self.playing.is_some_and(|playing| playing.stops_at_next)
     }
 
-    /// Whether the player is playing from one waypoint to the next.
-    pub(super) fn is_in_transition(&self) -> bool {
-        self.playing.is_some() && self.cursor.is_some_and(|cursor| !cursor.has_arrived)
+    /// Whether playback continues past the next waypoint, as it does for *Play*.
+    pub(crate) fn plays_to_end(&self) -> bool {
+        self.playing.is_some_and(|playing| !playing.stops_at_next)
     }
 
     fn is_narrated(&self) -> bool {

@@ -160,7 +160,7 @@ impl Session {
             current: player.current_waypoint(),
             count: player.waypoints().len(),
             has_previous: player.previous_waypoint().is_some(),
-            has_next: player.next_waypoint().is_some(),
+            has_next: self.approached_waypoint().or(player.next_waypoint()).is_some(),
         })
     }
 
@@ -197,7 +197,7 @@ impl Session {
     }
 
     /// Whether the displayed run is a figure with captions, where only its author speaks.
-    pub(crate) fn is_captioned_figure(&self) -> bool {
+    pub fn is_captioned_figure(&self) -> bool {
         matches!(self.source(), Some(Source::Scenario(_))) && self.has_authored_waypoints()
     }
 
@@ -218,19 +218,32 @@ impl Session {
         }
     }
 
-    /// Plays to the next waypoint. If the player is already on its way there, it jumps.
+    /// Plays to the next waypoint. If the picture is already on its way there, it jumps.
     pub(crate) fn show_next_waypoint(&mut self, real_ms: f64) {
-        let Some(player) = self.player() else {
+        if let Some(index) = self.approached_waypoint() {
+            return self.show_waypoint(index);
+        }
+        let Some(index) = self.player().and_then(Player::next_waypoint) else {
             return;
         };
-        let Some(index) = player.next_waypoint() else {
-            return;
-        };
-        if self.has_motion && !self.shows_steps() && !player.is_in_transition() {
+        if self.has_motion && !self.shows_steps() {
             self.play_to_waypoint(index, real_ms);
         } else {
             self.show_waypoint(index);
         }
+    }
+
+    /// The waypoint that the picture is playing toward. The picture arrives after the player does.
+    fn approached_waypoint(&self) -> Option<usize> {
+        let player = self.player().filter(|_| !self.shows_steps())?;
+        let Cursor { index, has_arrived } = player.cursor?;
+        let is_on_the_way = if has_arrived {
+            player.transition == Transition::Play
+                && self.frame()?.now < player.waypoints()[index].at
+        } else {
+            player.playing.is_some()
+        };
+        is_on_the_way.then_some(index)
     }
 
     /// Whether the waypoints are the steps of an operation, with or without a crash.

@@ -19,7 +19,7 @@ use crate::{
         settings::AppearanceMsg,
         share::update::encode_link,
     },
-    run::{Session, notices::PageNotice, queries::Purpose},
+    run::{Player, Session, notices::PageNotice, queries::Purpose},
 };
 
 #[derive(Debug, Clone, PartialEq)]
@@ -209,8 +209,12 @@ fn forward_figure(session: &Session) -> Effect {
 
 fn control_player(run: Run, session: &Session, requests: &mut Requests) {
     match run {
-        Run::Play if session.is_playing() => {}
-        Run::Play => requests.push(PlayerMsg::PlayOrPause),
+        Run::Play if session.player().is_some_and(Player::plays_to_end) => {}
+        Run::Play => {
+            // The reader may have pressed *Next*.
+            requests.push(Request::StopPlaying);
+            requests.push(PlayerMsg::PlayOrPause);
+        }
         Run::Pause => requests.push(Request::StopPlaying),
         Run::Step => requests.push(PlaybackMsg::Step),
         Run::Until(until) => requests.push(PlaybackMsg::Until(until)),

@@ -30,6 +30,8 @@ pub struct Lessons {
     wants_passages: bool,
     /// The open lesson, as reported by its worker.
     pub open: Option<Rc<LessonView>>,
+    /// What replaces `open` once the picture has caught up with the lesson's script.
+    pub(crate) upcoming: Option<Box<LessonView>>,
     /// The error from loading the index or the lesson, if any.
     pub failure: Option<String>,
     /// Whether the toolbar is shown. A lesson does not need it before its last step.
@@ -42,6 +44,13 @@ impl Lessons {
     /// All lessons, in the order of the list.
     pub fn all(&self) -> impl Iterator<Item = &Entry> {
         self.index.iter().flat_map(|index| &index.chapters).flat_map(|chapter| &chapter.lessons)
+    }
+
+    /// Whether a task is running, so that the reader can pause or resume it.
+    #[must_use]
+    pub fn can_pause(&self) -> bool {
+        let newest = self.upcoming.as_deref().or(self.open.as_deref());
+        newest.is_some_and(|view| view.state == StepState::Playing)
     }
 
     /// Whether the search still waits for the text of a lesson.

@@ -5,7 +5,7 @@ use app_logic::features::{
     playback::PlayerMsg,
 };
 use i18n::key;
-use protocol::lesson::{Press, StepState};
+use protocol::lesson::Press;
 use ui::{Button, Variant};
 use yew::prelude::*;
 
@@ -18,6 +18,7 @@ pub(super) fn Tasks(StepProps { view }: &StepProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let is_running = *use_selector(|page| page.session.is_running());
+    let can_pause = *use_selector(|page| page.lessons.can_pause());
     let tasks = TaskButton::all(view).into_iter().enumerate().map(|(nth, task)| {
         let (variant, reason) = match task.state {
             TaskState::Done => (Variant::Quiet, Some(key!("lesson-task-done"))),
@@ -41,7 +42,7 @@ pub(super) fn Tasks(StepProps { view }: &StepProps) -> Html {
         <div class="lesson__tasks" translate="no" role="group"
             aria-label={t.t(key!("lesson-tasks"))}>
             { for tasks }
-            if view.state == StepState::Playing {
+            if can_pause {
                 <Button test_id="lesson-pause" onclick={dispatch.on(PlayerMsg::PlayOrPause)}
                     variant={if is_running { Variant::Quiet } else { Variant::Primary }}>
                     { t.t(toggle) }
