@@ -2,7 +2,7 @@
 
 use anyhow::{Result, ensure};
 use serde_json::json;
-use tests::harness::{Page, TIMEOUT, by, run_parallel, until};
+use tests::harness::{PHONE, Page, TIMEOUT, by, emulate_viewport, run_parallel, until};
 
 /// Script that selects a file with the content `a[0]` in the file input.
 const CHOOSE_FILE: &str = "const field = document.querySelector('.menu [data-testid=open-file]');
@@ -40,6 +40,22 @@ async fn scenario_file_opens_or_reports_error() -> Result<()> {
         page.wait_for_data(&crashed, "status", "crashed").await?;
         page.click(&by("home")).await?;
         page.wait_for_leader().await.map(drop)
+    })
+    .await
+}
+
+#[tokio::test]
+async fn long_logs_of_a_figure_are_compact_on_a_phone() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&scenario=figure-7").await?;
+        page.click(&by("player-next").enabled()).await?;
+        page.wait_for_data(&by("player-position"), "stage", "2").await?;
+        emulate_viewport(&page, PHONE, false).await?;
+        let script = "return !!document.querySelector('[role=tabpanel] .logs--terms-only')";
+        until("the logs show only terms", TIMEOUT, || async {
+            Ok(page.eval::<bool>(script, &[]).await?.then_some(()))
+        })
+        .await
     })
     .await
 }

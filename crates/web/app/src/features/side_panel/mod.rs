@@ -3,7 +3,10 @@
 
 mod resize_handle;
 
-use app_logic::features::side_panel::{SidePanelMsg, SidePanelView, Tab};
+use app_logic::features::{
+    embed,
+    side_panel::{SidePanelMsg, SidePanelView, Tab},
+};
 use i18n::key;
 use ui::{self, IconButton, Tabs};
 use yew::prelude::*;
@@ -97,9 +100,11 @@ struct TabContentProps {
 #[function_component]
 fn TabContent(&TabContentProps { tab }: &TabContentProps) -> Html {
     let t = use_translation();
+    let compact =
+        *use_selector(|page| page.session.is_captioned_figure() && embed::has_long_logs(page));
     let content = match tab {
         Tab::Start => html! { <Guide /> },
-        Tab::Logs => html! { <Logs /> },
+        Tab::Logs => html! { <Logs {compact} /> },
         Tab::Store => html! { <StoreTab /> },
         Tab::Disk => html! { <DiskTab /> },
         Tab::Data => html! { <DataTab /> },
