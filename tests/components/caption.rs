@@ -3,7 +3,6 @@
 use app::features::caption::Caption;
 use app_logic::{Event, Msg, commands};
 use frames::{ProcessStatus, action::Action};
-use gloo_timers::future::TimeoutFuture;
 use types::scheduler::OperatorRequest;
 use wasm_bindgen_test::wasm_bindgen_test;
 use yew::html;
@@ -49,12 +48,9 @@ async fn caption_is_announced_as_plain_text_and_then_withdrawn() {
     let mut page = mount_with_keys("").await;
     perform(&mut page, Msg::Run(commands::COMPACT.command())).await;
     let status = ".caption [role=status]";
-    assert_eq!(page.text(status), page.text(&by("report-title")));
+    page.wait_for_text(status, &page.text(&by("report-title"))).await;
     assert!(!page.has_element("[role=status] h2"));
-
-    TimeoutFuture::new(2_000).await;
-    page.settle().await;
-    assert_eq!(page.text(status), "");
+    page.wait_for_text(status, "").await;
 }
 
 #[wasm_bindgen_test]

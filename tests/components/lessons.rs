@@ -10,6 +10,8 @@ use web_sys::{MouseEvent, MouseEventInit};
 
 use crate::page::{Page, by};
 
+const STATUS: &str = ".lesson [role=status]";
+
 fn first_step() -> LessonView {
     let text = Text::untranslated("Text");
     LessonView {
@@ -67,7 +69,25 @@ async fn prediction_is_marked_only_with_its_result() {
     show(&mut page, LessonView { step: 1, prediction, ..first_step() }).await;
     assert!(page.text(".answer--wrong").starts_with("Your prediction: juice"));
     assert_eq!(page.text(".answer__feedback"), "Because.");
-    assert_eq!(page.text(".lesson [role=status]"), "Your prediction: Incorrect. Because. Text");
+    page.wait_for_text(STATUS, "Your prediction: Incorrect. Because. Text").await;
+}
+
+#[wasm_bindgen_test]
+async fn summary_is_announced_with_its_exercise() {
+    let mut page = Page::mount("lesson=partition").await;
+    show(&mut page, LessonView { step: 2, ..first_step() }).await;
+    page.wait_for_text(STATUS, "Text Try it yourself: Text").await;
+}
+
+#[wasm_bindgen_test]
+async fn step_counter_jumps_to_a_step() {
+    let mut page = Page::mount("lesson=partition").await;
+    show(&mut page, first_step()).await;
+    assert_eq!(page.text(&by("lesson-steps")), "Step 1 of 3");
+    page.click(&by("lesson-steps")).await;
+    page.click(&(by("lesson-go") + ":last-of-type")).await;
+    assert!(has_pressed(&mut page, Press::Go(2)));
+    assert!(!page.has_element(&by("menu")));
 }
 
 #[wasm_bindgen_test]

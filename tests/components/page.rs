@@ -385,6 +385,17 @@ impl Page {
         self.find(selector).text_content().unwrap_or_default()
     }
 
+    /// Waits in real time until the element has the text `expected`.
+    pub(crate) async fn wait_for_text(&self, selector: &str, expected: &str) {
+        for _ in 0..TIMEOUT_MS / FRAME_MS {
+            if self.text(selector) == expected {
+                return;
+            }
+            TimeoutFuture::new(FRAME_MS as u32).await;
+        }
+        assert_eq!(self.text(selector), expected);
+    }
+
     /// Returns the attribute `data-{name}`, or an empty string if it is not set.
     pub(crate) fn data_attr(&self, selector: &str, name: &str) -> String {
         let value = self.find(selector).get_attribute(&format!("data-{name}"));

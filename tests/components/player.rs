@@ -31,15 +31,15 @@ async fn back_and_next_move_between_the_stages_of_a_figure() {
     assert_eq!(page.data_attr(&by("run-heading"), "kind"), "figure");
     assert_eq!(page.data_attr(&by("player-position"), "stage"), "1");
     assert!(page.has_element(&(by("player-back") + "[aria-disabled='true']")));
-    let (first, caption) = (page.frame().now, page.text(&by("caption")));
+    let (first, caption) = (page.frame().now, page.text(&by("report-text")));
 
     page.click(&by("player-next")).await;
     assert_eq!(page.data_attr(&by("player-position"), "stage"), "2");
     assert!(page.frame().now > first);
-    assert_ne!(page.text(&by("caption")), caption);
+    assert_ne!(page.text(&by("report-text")), caption);
 
     page.click(&by("player-back")).await;
-    assert_eq!((page.frame().now, page.text(&by("caption"))), (first, caption));
+    assert_eq!((page.frame().now, page.text(&by("report-text"))), (first, caption));
 }
 
 #[wasm_bindgen_test]

@@ -22,12 +22,12 @@ async fn next_runs_until_next_important_event() {
     page.press("f").await;
     page.click(&by("transport-play")).await;
     page.dispatch(Msg::Act(Action::Crash { store: leader })).await;
-    let (crashed_at, caption) = (page.frame().now, page.text(&by("headline")));
+    let (crashed_at, caption) = (page.frame().now, page.text(&by("report-text")));
 
     page.press("PageDown").await;
     page.run_until(|frame| (!frame.pace.running).then_some(())).await;
     assert!(page.frame().now > crashed_at);
-    assert_ne!(page.text(&by("headline")), caption);
+    assert_ne!(page.text(&by("report-text")), caption);
 }
 
 #[wasm_bindgen_test]

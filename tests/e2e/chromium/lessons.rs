@@ -48,6 +48,18 @@ async fn timeline_shows_crash_from_earlier_lesson_step() -> Result<()> {
 }
 
 #[tokio::test]
+async fn step_menu_passes_audit() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.page("&lesson=majority-quorum").await?;
+        wait_for_lesson_step(&page, 0).await?;
+        page.click(&by("lesson-steps")).await?;
+        page.find(&by("menu")).await?;
+        audit_page(&page, fixture.kind, "step menu").await
+    })
+    .await
+}
+
+#[tokio::test]
 async fn scenario_plays_and_user_cluster_resumes_afterward() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("").await?;

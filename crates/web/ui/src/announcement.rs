@@ -3,6 +3,9 @@
 use gloo_timers::callback::Timeout;
 use yew::prelude::*;
 
+/// How long the text waits, in milliseconds. It often comes with a large change to the page, and
+/// Orca drops events that arrive in a flood.
+const DELAY_MS: u32 = 400;
 /// How long the text stays in the page, in milliseconds. By then, a screen reader has queued it.
 const DURATION_MS: u32 = 2_000;
 
@@ -19,19 +22,19 @@ pub struct AnnouncementProps {
 /// briefly.
 #[function_component]
 pub fn Announcement(AnnouncementProps { text }: &AnnouncementProps) -> Html {
-    let expired = use_state_eq(|| None);
-    let setter = expired.setter();
-    use_effect_with(text.clone(), |text| {
-        let text = text.clone();
-        setter.set(None);
-        let timeout = Timeout::new(DURATION_MS, move || setter.set(Some(text)));
-        move || drop(timeout)
+    let spoken = use_state_eq(String::new);
+    let setter = spoken.setter();
+    use_effect_with(text.replace('`', ""), move |text| {
+        let set_after = |ms, text| {
+            let setter = setter.clone();
+            Timeout::new(ms, move || setter.set(text))
+        };
+        setter.set(String::new());
+        let show = set_after(DELAY_MS, text.clone());
+        let withdraw = set_after(DELAY_MS + DURATION_MS, String::new());
+        move || drop((show, withdraw))
     });
     html! {
-        <span class="visually-hidden" role="status" translate="no">
-            if expired.as_ref() != Some(text) {
-                { text.replace('`', "") }
-            }
-        </span>
+        <span class="visually-hidden" role="status" translate="no">{ spoken.as_str() }</span>
     }
 }

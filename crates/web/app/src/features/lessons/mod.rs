@@ -9,6 +9,7 @@ mod learn;
 mod page_link;
 mod panel;
 mod question;
+mod step_counter;
 mod tasks;
 mod views;
 

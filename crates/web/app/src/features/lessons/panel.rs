@@ -5,18 +5,19 @@ use std::rc::Rc;
 use app_logic::{features::lessons::LessonMsg, run::Source, text::localize};
 use i18n::{key, message};
 use protocol::lesson::{LessonView, Press, StepState, Text};
-use ui::{Announcement, Button, Choice, Paragraphs, Select, Translatable, Variant, browser};
+use ui::{Announcement, Button, Paragraphs, Translatable, Variant};
 use yew::prelude::*;
 
 use super::{
     course_test::CourseTestPanel,
     focus::use_guided_focus,
     question::{Prediction, Question, spoken_prediction},
+    step_counter::StepCounter,
     tasks::{OffScript, Tasks},
 };
 use crate::{
     features::{glossary::Citations, lessons::PageLink},
-    hooks::{use_dispatch, use_selector, use_translation},
+    hooks::{Translator, use_dispatch, use_selector, use_translation},
 };
 
 /// The open lesson or course test.
@@ -109,12 +110,10 @@ fn Step(StepProps { view }: &StepProps) -> Html {
     });
     use_guided_focus(view, is_off_script);
     let preparing = t.t(message!("lesson-preparing", step = view.step + 1));
-    let text = localize(&t, &view.text);
-    let feedback = view.prediction.as_ref().map(|answer| spoken_prediction(&t, answer));
-    let spoken = format!("{} {text}", feedback.unwrap_or_default());
+    let spoken = if is_preparing { preparing.clone() } else { spoken_step(&t, view) };
     html! {
         <>
-            <Announcement text={if is_preparing { preparing.clone() } else { spoken }} />
+            <Announcement text={spoken} />
             <div class="lesson__body" ref={body} tabindex="0" role="group" data-testid="lesson-step"
                 aria-label={t.t(message!("lesson-step", step = view.step + 1))}
                 data-scrolls="" aria-busy={is_preparing.to_string()}
@@ -131,7 +130,7 @@ fn Step(StepProps { view }: &StepProps) -> Html {
                         if view.is_summary() {
                             <h3 class="lesson__heading">{ t.t(key!("lesson-summary")) }</h3>
                         }
-                        <Paragraphs {text} />
+                        <Paragraphs text={localize(&t, &view.text)} />
                         if !view.answers.is_empty() {
                             <Question {view} />
                         }
@@ -149,6 +148,18 @@ fn Step(StepProps { view }: &StepProps) -> Html {
             }
         </>
     }
+}
+
+/// What a screen reader says when a step begins.
+fn spoken_step(t: &Translator, view: &LessonView) -> String {
+    let mut parts = Vec::new();
+    parts.extend(view.prediction.as_ref().map(|answer| spoken_prediction(t, answer)));
+    parts.push(localize(t, &view.text).to_string());
+    if view.is_summary() {
+        let exercise = localize(t, &view.lesson.follow_up);
+        parts.push(format!("{}: {exercise}", t.t(key!("lesson-alone"))));
+    }
+    parts.join(" ")
 }
 
 /// An exercise and further reading.
@@ -172,7 +183,7 @@ fn Ending(StepProps { view }: &StepProps) -> Html {
     }
 }
 
-/// *Back*, the step counter, which also jumps to a step, and *Next*.
+/// *Back*, the step counter and *Next*.
 #[function_component]
 fn Navigation(StepProps { view }: &StepProps) -> Html {
     let t = use_translation();
@@ -185,19 +196,7 @@ fn Navigation(StepProps { view }: &StepProps) -> Html {
             title: lesson.title.clone(),
         })
     });
-    let steps: Vec<_> = (0..view.steps)
-        .map(|step| Choice {
-            value: step.to_string().into(),
-            label: t.t(message!("course-step", step = step + 1, steps = view.steps)).into(),
-        })
-        .collect();
-    // In Firefox, Orca goes to a list whose value changes. A new list leaves it at the focus.
-    let list_key = use_mut_ref(|| view.step);
-    if browser::focused_element().is_none_or(|control| control.tag_name() != "SELECT") {
-        list_key.replace(view.step);
-    }
-    let list_key = *list_key.borrow();
-    let go = |step| LessonMsg::Press(Press::Go(step));
+    let back = LessonMsg::Press(Press::Go(view.step.saturating_sub(1)));
     let is_open = view.is_unanswered() || view.tasks_done < view.tasks.len();
     // The second half of a double click on *Next* would land on *Skip*.
     let onnext = {
@@ -211,12 +210,10 @@ fn Navigation(StepProps { view }: &StepProps) -> Html {
     html! {
         <footer class="lesson__footer" translate="no">
             <Button variant={Variant::Quiet} test_id="lesson-back" disabled={view.step == 0}
-                onclick={dispatch.on(go(view.step.saturating_sub(1)))}>
+                onclick={dispatch.on(back)}>
                 { t.t(key!("lesson-back")) }
             </Button>
-            <Select key={list_key} class="lesson__counter" test_id="lesson-steps"
-                label={t.t(key!("lesson-steps"))} options={steps} value={view.step.to_string()}
-                onchange={dispatch.callback(move |step: String| go(step.parse().unwrap_or(0)))} />
+            <StepCounter {view} />
             if !view.is_summary() {
                 <Button test_id="lesson-next" disabled={view.state == StepState::Preparing}
                     variant={if is_open { Variant::Quiet } else { Variant::Primary }}

@@ -1,0 +1,53 @@
+//! The number of a lesson's current step, with a menu that jumps to another.
+
+use app_logic::features::lessons::LessonMsg;
+use i18n::{key, message};
+use protocol::lesson::Press;
+use ui::{Button, Icon, Menu, MenuItem, Variant};
+use yew::prelude::*;
+
+use super::panel::StepProps;
+use crate::hooks::{use_dispatch, use_translation};
+
+const BUTTON_ID: &str = "lesson-steps";
+
+/// This is not a `<select>`, because Orca leaves the focused control for one whose value changes.
+#[function_component]
+pub(super) fn StepCounter(StepProps { view }: &StepProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let is_open = use_state(|| false);
+    let label = |step: usize| t.t(message!("course-step", step = step + 1, steps = view.steps));
+    let set_open = {
+        let is_open = is_open.clone();
+        Callback::from(move |open| is_open.set(open))
+    };
+    let go_to = |step| {
+        let dispatch = dispatch.clone();
+        let is_open = is_open.clone();
+        Callback::from(move |_| {
+            is_open.set(false);
+            dispatch.send(LessonMsg::Press(Press::Go(step)));
+        })
+    };
+    html! {
+        <>
+            <Button id={BUTTON_ID} class="lesson__counter" variant={Variant::Quiet}
+                test_id="lesson-steps" expanded={*is_open} onclick={set_open.reform(|_| true)}>
+                { label(view.step) }
+                <Icon name="chevron" />
+            </Button>
+            if *is_open {
+                <Menu label={t.t(key!("lesson-steps"))} anchor={BUTTON_ID}
+                    onclose={set_open.reform(|()| false)}>
+                    for step in 0..view.steps {
+                        <MenuItem test_id="lesson-go" checked={step == view.step}
+                            onclick={go_to(step)}>
+                            { label(step) }
+                        </MenuItem>
+                    }
+                </Menu>
+            }
+        </>
+    }
+}
