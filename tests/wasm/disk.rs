@@ -4,8 +4,8 @@ use bytes::Bytes;
 use futures_util::future::join;
 use raftstore::{image::MemoryDisk, rows};
 use types::{
-    disk::{DISK_VERSION, DiskImage, DiskWrite, Row, RowKey, RowOp, Table},
-    id::{RegionId, WriteSeq},
+    disk::{DISK_VERSION, DiskImage, DiskWrite, Row, RowKey, RowOp, SchedulerKey, Table},
+    id::{ClientId, RegionId, StoreId, WriteSeq},
     io::Stop,
     raft::LogIndex,
     store::ColumnFamily,
@@ -267,13 +267,22 @@ async fn rows_load_in_row_key_order() {
     let name = "rp/test/order";
     let disk = create_empty_disk(name).await;
     let region = RegionId::new;
-    let mut keys = vec![RowKey::StoreIdent, RowKey::LastWrite];
+    let mut keys = vec![
+        RowKey::StoreIdent,
+        RowKey::LastWrite,
+        RowKey::Scheduler(SchedulerKey::Ids),
+        RowKey::Scheduler(SchedulerKey::RegionIds),
+    ];
     for id in [1, 2, 10, 255, 256, 1 << 40] {
         let region = region(id);
         keys.extend([
             RowKey::RaftState { region },
             RowKey::ApplyState { region },
             RowKey::RegionState { region },
+            RowKey::Session { region, client: ClientId::new(7) },
+            RowKey::Snapshot { region, part: 3 },
+            RowKey::Scheduler(SchedulerKey::Region { region }),
+            RowKey::Scheduler(SchedulerKey::Store { store: StoreId::new(id) }),
         ]);
         for first in [0, 6, 10, 255, 256, 1 << 33, types::id::MAX_SAFE] {
             let first = LogIndex::new(first);
@@ -341,8 +350,10 @@ async fn wiped_disk_is_empty_and_writable() {
     for table in Table::ALL {
         put_record(name, table.name(), &"stranger".into(), &JsValue::NULL).await;
     }
-    disk.wipe().await.expect("wipe database");
-    assert_eq!(disk.load().await, Ok(DiskImage::default()));
+    // The read directly follows the wipe's first transaction, which must be its only one.
+    let (wiped, loaded) = join(disk.wipe(), disk.load()).await;
+    assert_eq!(wiped, Ok(()));
+    assert_eq!(loaded, Ok(DiskImage::default()));
     disk.write(&build_disk_write(1, vec![put_op(b"b", b"2")])).await.expect("write rows");
     assert_eq!(load_disk(name).await.rows.len(), 2);
 }

@@ -18,7 +18,7 @@ use wasm_bindgen_test::wasm_bindgen_test;
 use worker::{
     disk::{Database, Disk, DiskError},
     js::new_object,
-    locks::{self, LockMode},
+    locks::{self, Lock, LockMode},
 };
 
 use crate::{
@@ -28,8 +28,8 @@ use crate::{
         live_cluster::{LiveCluster, Opening},
         poll,
         storage::{
-            block_table, block_writes, database_exists, delete_database, get_record, load_disk,
-            put_record, take_lock, wait_for_lock_request, wait_for_release,
+            block_table, block_writes, database_exists, delete_database, get_record, is_locked,
+            load_disk, put_record, take_lock, wait_for_lock_request, wait_for_release,
         },
         wait_until,
     },
@@ -99,6 +99,10 @@ async fn load_saved(cluster: &str) -> Option<SavedCluster> {
     let row = get_record(&database(cluster), "cluster", "saved").await?;
     let bytes = Reflect::get(&row, &"bytes".into()).expect("the row is an object");
     Some(SavedCluster::decode(&Uint8Array::new(&bytes).to_vec()).expect("the row is valid"))
+}
+
+async fn has_tombstone(cluster: &str) -> bool {
+    get_record(&database(cluster), "cluster", "deleted").await.is_some()
 }
 
 /// An action whose effect is easy to find in the saved cluster.
@@ -274,9 +278,12 @@ mod saves {
     async fn cluster_runs_on_copies_if_storage_is_full() {
         leave_with_key("copies").await;
         let before = load_disk(&disk("copies")).await;
+        let exiting_store = take_lock(&disk("copies")).await;
         let cluster = spawn("copies");
         cluster.controls.fail_writes(QUOTA_ERROR).await;
         cluster.open(settings(), Opening::Running);
+        wait_for_lock_request(&disk("copies")).await;
+        drop(exiting_store);
         let is_in_memory = |sent: &FromConductor| {
             matches!(sent, FromConductor::Opened { disks: DiskKind::Memory { .. }, .. })
         };
@@ -327,6 +334,23 @@ mod tabs {
         wait_for_takeover(&first).await;
         // The new store needs the old one's lock.
         second.wait_for_leader().await;
+    }
+
+    #[wasm_bindgen_test]
+    async fn tab_taken_over_while_opening_does_not_run() {
+        drop(open_paused("opening").await);
+        wait_for_release(&database("opening")).await;
+        let blocker = block_table(&database("opening"), "cluster").await;
+        let first = spawn("opening");
+        first.open(settings(), Opening::Paused);
+        wait_until("lock of the cluster", async || is_locked(&database("opening")).await).await;
+        let second = spawn("opening");
+        second.open(settings(), Opening::TakeOver);
+        wait_for_takeover(&first).await;
+
+        drop(blocker);
+        second.wait_for_leader().await;
+        assert!(!first.has_opened());
     }
 
     #[wasm_bindgen_test]
@@ -432,6 +456,30 @@ mod changed_storage {
 mod wiping {
     use super::*;
 
+    const FLIP_BIT: Action = Action::CorruptRow { store: S1, nth: 1 };
+
+    /// Crashes S1, and asks for a fault on its disk, which waits for the returned lock.
+    async fn hold_back_disk_fault(cluster: &LiveCluster, fault: Action) -> Lock {
+        cluster.act(Action::Crash { store: S1 }).await;
+        let lock = take_lock(&disk(cluster.name())).await;
+        cluster.act(fault).await;
+        wait_for_lock_request(&disk(cluster.name())).await;
+        lock
+    }
+
+    async fn wait_for_failed_disk_fault(cluster: &LiveCluster) {
+        cluster.wait_for_notice(|notice| format!("{notice:?}").contains("a test's fault")).await;
+    }
+
+    /// Waits until S1 has started or refused its disk.
+    async fn wait_for_start(cluster: &LiveCluster) -> ProcessStatus {
+        let final_status = |frame: &Frame| match &frame.stores[0].status {
+            status @ (ProcessStatus::Up | ProcessStatus::Stopped(_)) => Some(status.clone()),
+            _ => None,
+        };
+        cluster.wait_for_frame("start", final_status).await
+    }
+
     #[wasm_bindgen_test]
     async fn wiped_store_is_replaced_by_one_with_empty_disk() {
         let cluster = start_with_key("wipe").await;
@@ -447,23 +495,49 @@ mod wiping {
     #[wasm_bindgen_test]
     async fn disk_fault_waits_for_lock_and_precedes_restart() {
         let cluster = start_with_key("fault").await;
-        cluster.act(Action::Crash { store: S1 }).await;
-        let lock = take_lock(&disk("fault")).await;
-        cluster.act(Action::CorruptRow { store: S1, nth: 1 }).await;
-        wait_for_lock_request(&disk("fault")).await;
+        let lock = hold_back_disk_fault(&cluster, FLIP_BIT).await;
         cluster.act(Action::Start { store: S1 }).await;
         // The fault's first attempt fails, so a store that waited only for the lock would be next.
         cluster.controls.fail_writes(IO_ERROR).await;
         drop(lock);
-        let has_failed = |notice: &Notice| format!("{notice:?}").contains("a test's fault");
-        cluster.wait_for_notice(has_failed).await;
+        wait_for_failed_disk_fault(&cluster).await;
         cluster.controls.stop_failing().await;
-        let is_started = |frame: &Frame| match &frame.stores[0].status {
-            status @ (ProcessStatus::Up | ProcessStatus::Stopped(_)) => Some(status.clone()),
-            _ => None,
-        };
-        let status = cluster.wait_for_frame("start", is_started).await;
+        let status = wait_for_start(&cluster).await;
         assert!(matches!(status, ProcessStatus::Stopped(Stop::CorruptRow { .. })), "{status:?}");
+    }
+
+    /// The second fault flips the same bit back.
+    #[wasm_bindgen_test]
+    async fn restart_waits_for_every_disk_fault() {
+        let cluster = start_with_key("faults").await;
+        // A save must not be the one write that is allowed below.
+        let _blocker = block_table(&database("faults"), "cluster").await;
+        let lock = hold_back_disk_fault(&cluster, FLIP_BIT).await;
+        cluster.act(FLIP_BIT).await;
+        cluster.act(Action::Start { store: S1 }).await;
+        cluster.controls.allow_one_write().await;
+        drop(lock);
+        wait_for_failed_disk_fault(&cluster).await;
+        cluster.controls.stop_failing().await;
+        assert_eq!(wait_for_start(&cluster).await, ProcessStatus::Up);
+    }
+
+    #[wasm_bindgen_test]
+    async fn crash_cancels_restart_that_waits_for_disk_fault() {
+        let cluster = start_with_key("canceled").await;
+        // A wipe also restarts the store.
+        let wipe = Action::Wipe { store: S1, identity: Identity::Kept };
+        let lock = hold_back_disk_fault(&cluster, wipe).await;
+        cluster.act(Action::Crash { store: S1 }).await;
+        drop(lock);
+        wait_until("wipe", async || !has_data("canceled").await).await;
+
+        // A worker of S1 would have begun to start earlier, and would hold the lock by now.
+        let other = StoreId::new(2);
+        cluster.act(Action::Crash { store: other }).await;
+        cluster.act(Action::Start { store: other }).await;
+        cluster.wait_until_up(other).await;
+        wait_for_release(&disk("canceled")).await;
     }
 
     #[wasm_bindgen_test]
@@ -481,6 +555,18 @@ mod wiping {
 
         assert_eq!(recorded_actions("reset").await, []);
         assert!(!has_data("reset").await);
+    }
+
+    #[wasm_bindgen_test]
+    async fn reset_reconnects_and_leaves_tombstone_in_one_transaction() {
+        let cluster = open_paused("tombstone").await;
+        save_latency(&cluster, 21).await;
+        cluster.controls.close_connections().await;
+        cluster.controls.allow_one_write().await;
+        cluster.send(&ToConductor::Reset { settings: settings(), is_paused: true });
+        cluster.wait_for_notice(|notice| matches!(notice, Notice::CannotOpen(_))).await;
+        assert_eq!(load_saved("tombstone").await, None);
+        assert!(has_tombstone("tombstone").await);
     }
 
     #[wasm_bindgen_test]
@@ -538,6 +624,26 @@ mod wiping {
     }
 
     #[wasm_bindgen_test]
+    async fn interrupted_deletion_leaves_nothing_to_next_cluster_of_that_name() {
+        leave_with_key("reuse-2").await;
+        let lock = take_lock(&disk("reuse-2")).await;
+        let deleting = open_paused("deleting").await;
+        deleting.send(&ToConductor::Delete(cluster_name("reuse-2")));
+        wait_for_lock_request(&disk("reuse-2")).await;
+        drop(deleting);
+        wait_for_release(&database("reuse-2")).await;
+        drop(lock);
+        assert!(has_tombstone("reuse-2").await);
+        assert!(has_data("reuse-2").await);
+
+        let cluster = LiveCluster::start("reuse", settings()).await;
+        let settings = Box::new(settings());
+        let job = ReplayJob::OnRealDisks { stem: cluster_name("reuse"), settings, is_live: true };
+        assert_eq!(cluster.replay(job).await, ReplayResult::Saved(cluster_name("reuse-2")));
+        assert!(!has_data("reuse-2").await);
+    }
+
+    #[wasm_bindgen_test]
     async fn new_cluster_gets_unused_name_and_is_saved_after_its_disks() {
         drop(open_paused("fork-2").await);
         wait_for_release(&database("fork-2")).await;
@@ -551,7 +657,7 @@ mod wiping {
         let check_while_disk_is_locked = async move {
             wait_for_lock_request(&disk("fork-5")).await;
             assert_eq!(load_saved("fork-5").await, None);
-            assert!(get_record(&database("fork-5"), "cluster", "deleted").await.is_some());
+            assert!(has_tombstone("fork-5").await);
             drop(lock);
         };
         let (saved, ()) = join(cluster.replay(job), check_while_disk_is_locked).await;

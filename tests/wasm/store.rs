@@ -464,7 +464,7 @@ mod starting {
         let RowOp::Put(row) = &write.ops[0] else { unreachable!() };
         let key = worker::disk::key_to_js(&row.key);
         put_record(&store.name, tables[0], &key, &worker::disk::value_to_js(row)).await;
-        store.open(NEW_DISK);
+        store.open(EXISTING_DISK);
         assert_eq!(store.receive_report().await, loaded(&[&write]));
     }
 }

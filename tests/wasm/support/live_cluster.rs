@@ -44,6 +44,7 @@ pub(crate) enum Opening {
 /// The messages received from the conductor.
 #[derive(Default)]
 struct Inbox {
+    has_opened: bool,
     frame: Option<Box<Frame>>,
     results: BTreeMap<RequestId, Result<ActionOutcome, ActionError>>,
     answers: BTreeMap<RequestId, Result<Answer, QueryError>>,
@@ -64,11 +65,8 @@ impl Inbox {
             }
             Ok(FromConductor::Answer { id, result }) => drop(self.answers.insert(id, result)),
             Ok(FromConductor::Replay { result, .. }) => self.replay = Some(result),
-            Ok(
-                FromConductor::Hello
-                | FromConductor::ReplayAt(_)
-                | FromConductor::Opened { disks: DiskKind::IndexedDb, .. },
-            ) => {}
+            Ok(FromConductor::Opened { disks: DiskKind::IndexedDb, .. }) => self.has_opened = true,
+            Ok(FromConductor::Hello | FromConductor::ReplayAt(_)) => {}
             Ok(
                 message @ (FromConductor::Notice(_)
                 | FromConductor::Opened { .. }
@@ -134,6 +132,11 @@ impl LiveCluster {
 
     pub(crate) fn name(&self) -> &str {
         self.name.as_str()
+    }
+
+    /// Whether the conductor has ever opened its cluster on real disks.
+    pub(crate) fn has_opened(&self) -> bool {
+        self.inbox.borrow().has_opened
     }
 
     /// Keeps notices for [`LiveCluster::wait_for_message`]. Otherwise, they fail the test.
