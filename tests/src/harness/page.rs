@@ -14,6 +14,7 @@ use serde::{Serialize, de::DeserializeOwned};
 use serde_json::{Value, json};
 use types::{
     disk::DiskImage,
+    event::EventId,
     id::{OperationId, StoreId},
     raft::Role,
     store::{Command, CommandResult},
@@ -485,7 +486,7 @@ impl Page {
         serde_json::from_str(&text).with_context(|| format!("invalid frame: {text}"))
     }
 
-    /// Returns the latest [`Frame`], which is the cluster state that the page displays.
+    /// Returns the latest [`Frame`]. With motion, the page displays it a little later.
     ///
     /// # Errors
     ///
@@ -526,12 +527,31 @@ impl Page {
     }
 
     /// Waits until a majority of the stores recognize the same running leader, and returns it.
+    /// Also waits until the page displays that moment, because its buttons act on what it displays.
     ///
     /// # Errors
     ///
     /// Fails on timeout.
     pub async fn wait_for_leader(&self) -> Result<StoreFrame> {
-        self.wait_for_frame("a majority follows one leader", majority_leader).await
+        let with_leader = |frame: &Frame| Some((majority_leader(frame)?, frame.event));
+        let (leader, event) =
+            self.wait_for_frame("a majority follows one leader", with_leader).await?;
+        self.wait_until_displayed(event).await?;
+        Ok(leader)
+    }
+
+    /// Waits until the page's clock has reached `event`, if it has a clock that shows the present.
+    async fn wait_until_displayed(&self, event: EventId) -> Result<()> {
+        let script = "const clock = document.querySelector('[data-testid=clock]');
+            if (!clock || document.querySelector('[data-testid=past]')) return true;
+            const [segment, seq] = (clock.dataset.event ?? '0.0').split('.').map(Number);
+            const event = arguments[0];
+            return segment > event.segment || (segment === event.segment && seq >= event.seq);";
+        until(format!("the page displays event {event}"), TIMEOUT, || async {
+            let is_displayed: bool = self.eval(script, &[json!(event)]).await?;
+            Ok(is_displayed.then_some(()))
+        })
+        .await
     }
 
     /// Waits until a store's process is in the state `expected`.
