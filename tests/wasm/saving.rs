@@ -28,8 +28,8 @@ use crate::{
         live_cluster::{LiveCluster, Opening},
         poll,
         storage::{
-            block_table, block_writes, database_exists, delete_database, get_record, is_locked,
-            load_disk, put_record, take_lock, wait_for_lock_request, wait_for_release,
+            block_table, block_writes, database_exists, delete_database, get_record, load_disk,
+            put_record, take_lock, wait_for_lock_request, wait_for_release,
         },
         wait_until,
     },
@@ -343,7 +343,7 @@ mod tabs {
         let blocker = block_table(&database("opening"), "cluster").await;
         let first = spawn("opening");
         first.open(settings(), Opening::Paused);
-        wait_until("lock of the cluster", async || is_locked(&database("opening")).await).await;
+        first.controls.wait_for_transaction().await;
         let second = spawn("opening");
         second.open(settings(), Opening::TakeOver);
         wait_for_takeover(&first).await;

@@ -8,6 +8,9 @@ let lastTimer = 0;
 
 const controls = {
   ping() {},
+  hasBegunTransaction() {
+    return connections.size > 0;
+  },
   closeConnections() {
     for (const connection of connections) connection.close();
     connections.clear();

@@ -9,7 +9,7 @@ use wasm_bindgen::{JsCast, JsValue};
 use web_sys::{MessageEvent, Worker};
 use worker::js::new_object;
 
-use super::poll;
+use super::{poll, wait_until};
 
 /// The name of the error with which a transaction fails if browser storage is full. One that only
 /// deletes rows still succeeds.
@@ -46,6 +46,12 @@ impl Controls {
 
     pub(crate) async fn wait_for_earlier_messages(&self) {
         self.call("ping", JsValue::NULL).await;
+    }
+
+    /// Waits until the worker has begun a transaction.
+    pub(crate) async fn wait_for_transaction(&self) {
+        let has_begun = async || self.call("hasBegunTransaction", JsValue::NULL).await.is_truthy();
+        wait_until("transaction", has_begun).await;
     }
 
     /// Closes the worker's connections to IndexedDB, as the browser does when it deletes a site's
