@@ -11,16 +11,23 @@ use fluent_syntax::{
     parser,
 };
 
+/// Returns the directory of the crate that is being compiled. `env!` would be stale after the
+/// repository has been moved, because Cargo does not rebuild this macro then.
+fn package_dir() -> PathBuf {
+    std::env::var_os("CARGO_MANIFEST_DIR").expect("Cargo runs the compiler").into()
+}
+
 /// Returns the `locales` directory next to the crate that is being compiled. A family that has one
 /// is a product of its own, and does not use the playground's texts.
 pub(crate) fn family_locales() -> Option<PathBuf> {
-    let package = PathBuf::from(std::env::var_os("CARGO_MANIFEST_DIR")?);
-    Some(package.with_file_name("locales")).filter(|dir| dir.is_dir())
+    Some(package_dir().with_file_name("locales")).filter(|dir| dir.is_dir())
 }
 
 /// Returns the Fluent files in the language `tag` that the crate being compiled may use.
 pub(crate) fn find_files(tag: &str) -> Vec<PathBuf> {
-    let workspace = glob::Pattern::escape(concat!(env!("CARGO_MANIFEST_DIR"), "/../../.."));
+    let package = package_dir();
+    let root = package.ancestors().find(|dir| dir.join("Cargo.lock").is_file());
+    let workspace = glob::Pattern::escape(&root.expect("a workspace member").to_string_lossy());
     let patterns = match family_locales() {
         Some(dir) => [
             format!("{workspace}/crates/web/ui/src/{tag}.ftl"),
