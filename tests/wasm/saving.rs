@@ -337,7 +337,7 @@ mod tabs {
     }
 
     #[wasm_bindgen_test]
-    async fn tab_taken_over_while_opening_does_not_run() {
+    async fn tab_taken_over_while_opening_neither_saves_nor_runs() {
         drop(open_paused("opening").await);
         wait_for_release(&database("opening")).await;
         let blocker = block_table(&database("opening"), "cluster").await;
@@ -348,8 +348,11 @@ mod tabs {
         second.open(settings(), Opening::TakeOver);
         wait_for_takeover(&first).await;
 
+        drop(second);
         drop(blocker);
-        second.wait_for_leader().await;
+        wait_for_release(&database("opening")).await;
+        let saved = load_saved("opening").await.expect("it is saved");
+        assert_eq!(saved.segment, 1);
         assert!(!first.has_opened());
     }
 

@@ -615,8 +615,7 @@ pub enum FromConductor {
     StorageFull(Option<StorageUse>),
     /// The cluster is open in another tab. `Open` with `take_over` takes it over.
     OpenElsewhere,
-    /// Another tab took over the cluster. The local stores have stopped, and this worker is now
-    /// idle.
+    /// Another tab took over the cluster. The local stores have stopped, and this worker exits.
     TakenOver,
     /// The state to show.
     Frame(Box<Frame>),

@@ -48,18 +48,14 @@ pub(super) fn resume_from_recording(
     spawn_local(async move {
         handle.notify_opened(false);
         match replay_to_end(&host, &recording).await {
-            Ok(run) if !host.is_taken_over() => {
+            Ok(run) => {
                 let mut live = Live::from_replayed_run(&host, Rc::clone(&handle), run);
                 if let Err(error) = live.replace_recording().await {
                     return host.report_open_failure(handle, error.into());
                 }
-                if host.is_taken_over() {
-                    return;
-                }
                 host.enter_live_phase(live);
                 host.with_live(|live| live.notify_script_result(Ok(true)));
             }
-            Ok(_) => {}
             // Do not fall back: a new cluster would overwrite the saved one.
             Err(error) if handle.db.is_some() => {
                 host.report_open_failure(handle, OpenError::Corrupt { reason: error.to_string() });

@@ -105,7 +105,7 @@ enum Phase {
     Failed(Rc<ClusterHandle>),
     /// The cluster is running.
     Live(Box<Live>),
-    /// Another tab has taken over the cluster.
+    /// Another tab has taken over the cluster, and this worker is about to exit.
     TakenOver,
 }
 
@@ -182,15 +182,8 @@ impl ConductorWorker {
 
     /// Reports that the cluster failed to open, while keeping its lock.
     fn report_open_failure(&self, handle: Rc<ClusterHandle>, error: OpenError) {
-        if self.is_taken_over() {
-            return;
-        }
         self.phase.replace(Phase::Failed(handle));
         send_notice(Notice::CannotOpen(error));
-    }
-
-    fn is_taken_over(&self) -> bool {
-        matches!(&*self.phase.borrow(), Phase::TakenOver)
     }
 
     fn with_live<T>(&self, act: impl FnOnce(&mut Live) -> T) -> Option<T> {

@@ -295,10 +295,6 @@ impl ConductorWorker {
                 conductor.on_disk_read(store, image);
             }
         }
-        // Another tab may have taken over the cluster while it was being saved.
-        if self.is_taken_over() {
-            return;
-        }
         handle.notify_opened(resumed);
         let mut live = Live::new(Rc::downgrade(self), handle, conductor);
         live.install_disk_copies(copies);
@@ -429,30 +425,21 @@ impl ConductorWorker {
         handle.channel.replace(channel);
     }
 
-    /// Hands the cluster over to another tab: terminates the stores, saves the cluster, and
-    /// releases the lock. `requested` is `false` if the lock was stolen, in which case nothing is
-    /// saved.
+    /// Hands the cluster over to another tab: terminates the stores, saves the cluster, and exits.
+    /// `requested` is `false` if the lock was stolen, in which case nothing is saved.
     fn hand_over_cluster(self: &Rc<Self>, requested: bool) {
         self.pool.borrow_mut().terminate_all();
         let before = self.phase.replace(Phase::TakenOver);
         spawn_local(async move {
-            let handle = match before {
-                Phase::Live(mut live) => {
-                    if requested {
-                        live.save_before_handover().await;
-                    }
-                    Some(Rc::clone(&live.handle))
-                }
-                Phase::Failed(handle) => Some(handle),
-                // `open_cluster` will see `Phase::TakenOver` and release the cluster.
-                Phase::Waiting | Phase::Opening(_) => None,
+            match before {
+                Phase::Live(mut live) if requested => live.save_before_handover().await,
                 Phase::TakenOver => return,
-            };
-            if let Some(handle) = handle {
-                handle.channel.take();
-                handle.lock.take();
+                Phase::Waiting | Phase::Opening(_) | Phase::Failed(_) | Phase::Live(_) => {}
             }
             PAGE.send(&FromConductor::TakenOver);
+            // Exiting releases the lock. It also cancels an opening or a reset that is under way,
+            // which would otherwise overwrite the other tab's data.
+            port::global_scope().close();
         });
     }
 }
