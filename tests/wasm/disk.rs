@@ -1,7 +1,10 @@
 //! Tests for the IndexedDB disk. They run in a dedicated worker in a real browser.
 
+use std::{cell::Cell, rc::Rc};
+
 use bytes::Bytes;
 use futures_util::future::join;
+use js_sys::{Function, Reflect};
 use raftstore::{image::MemoryDisk, rows};
 use types::{
     disk::{DISK_VERSION, DiskImage, DiskWrite, Row, RowKey, RowOp, SchedulerKey, Table},
@@ -372,11 +375,27 @@ async fn lock_is_exclusive_and_released_on_drop() {
     assert!(fourth.expect("request lock").is_some(), "lock was not released");
 }
 
+/// Some browsers report a timeout with the same error as a theft.
+#[wasm_bindgen_test]
+async fn aborted_lock_request_is_not_a_theft() {
+    let signal = Reflect::get(&js_sys::global(), &"AbortSignal".into()).expect("read global");
+    let timeout = Reflect::get(&signal, &"timeout".into()).expect("read function");
+    let abort = Function::new_no_args("return AbortSignal.abort()");
+    Reflect::set(&signal, &"timeout".into(), &abort).expect("replace function");
+
+    let stolen = Rc::new(Cell::new(false));
+    let flag = Rc::clone(&stolen);
+    let lock = locks::acquire("rp/test/abort", LockMode::WaitFor(50), move || flag.set(true)).await;
+    Reflect::set(&signal, &"timeout".into(), &timeout).expect("restore function");
+    assert!(lock.expect("request lock").is_none());
+    assert!(!stolen.get());
+}
+
 #[wasm_bindgen_test]
 async fn stolen_lock_notifies_holder() {
     let name = "rp/test/theft";
-    let stolen = std::rc::Rc::new(std::cell::Cell::new(false));
-    let flag = std::rc::Rc::clone(&stolen);
+    let stolen = Rc::new(Cell::new(false));
+    let flag = Rc::clone(&stolen);
     let first = locks::acquire(name, LockMode::Wait, move || flag.set(true)).await;
     let first = first.expect("request lock").expect("lock should be free");
     let thief = locks::acquire(name, LockMode::Steal, || {}).await;

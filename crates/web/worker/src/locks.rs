@@ -37,12 +37,12 @@ pub struct LockError {
 #[derive(Debug)]
 pub struct Lock {
     release: Function,
-    released: Rc<Cell<bool>>,
+    is_held: Rc<Cell<bool>>,
 }
 
 impl Drop for Lock {
     fn drop(&mut self) {
-        self.released.set(true);
+        self.is_held.set(false);
         // The result can be ignored, because resolving a promise never throws.
         let _ = self.release.call0(&JsValue::UNDEFINED);
     }
@@ -63,19 +63,20 @@ pub async fn acquire(
     let manager = lock_manager()?;
     let held = Deferred::new();
     let granted = Deferred::new();
+    let is_held = Rc::new(Cell::new(false));
+    let has_lock = Rc::clone(&is_held);
     let callback = Closure::once_into_js(move |lock: JsValue| -> JsValue {
-        let is_unavailable = lock.is_null();
-        let _ = granted.resolve.call1(&JsValue::UNDEFINED, &JsValue::from_bool(!is_unavailable));
-        if is_unavailable { JsValue::UNDEFINED } else { held.promise.into() }
+        has_lock.set(!lock.is_null());
+        let _ = granted.resolve.call1(&JsValue::UNDEFINED, &JsValue::from_bool(has_lock.get()));
+        if has_lock.get() { held.promise.into() } else { JsValue::UNDEFINED }
     });
     let ended = manager
         .request(name, &build_request_options(mode), callback.unchecked_ref())
         .map_err(|error| to_lock_error(&error))?;
-    let released = Rc::new(Cell::new(false));
-    handle_lock_rejection(ended, granted.reject, Rc::clone(&released), on_stolen);
+    handle_lock_rejection(ended, granted.reject, Rc::clone(&is_held), on_stolen);
     match JsFuture::from(granted.promise).await {
         Ok(is_granted) if is_granted.is_truthy() => {
-            Ok(Some(Lock { release: held.resolve, released }))
+            Ok(Some(Lock { release: held.resolve, is_held }))
         }
         Ok(_) => Ok(None),
         Err(error) if is_timeout(mode, &error) => Ok(None),
@@ -134,14 +135,14 @@ impl Deferred {
 fn handle_lock_rejection(
     ended: Promise,
     deny: Function,
-    released: Rc<Cell<bool>>,
+    is_held: Rc<Cell<bool>>,
     on_stolen: impl FnOnce() + 'static,
 ) {
     spawn_local(async move {
         if let Err(error) = JsFuture::from(ended).await {
             // Fail the pending `acquire` call. This has no effect if the lock was already granted.
             let _ = deny.call1(&JsValue::UNDEFINED, &error);
-            if !released.get() && js::error_name(&error).as_deref() == Some("AbortError") {
+            if is_held.get() && js::error_name(&error).as_deref() == Some("AbortError") {
                 on_stolen();
             }
         }
