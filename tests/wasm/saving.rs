@@ -28,8 +28,8 @@ use crate::{
         live_cluster::{LiveCluster, Opening},
         poll,
         storage::{
-            block_table, block_writes, database_exists, delete_database, get_record, load_disk,
-            put_record, take_lock, wait_for_lock_request, wait_for_release,
+            block_table, block_writes, database_exists, delete_database, get_record, is_locked,
+            load_disk, put_record, take_lock, wait_for_lock_request, wait_for_release,
         },
         wait_until,
     },
@@ -371,6 +371,20 @@ mod tabs {
         wait_for_takeover(&cluster).await;
         wait_for_release(&disk("stolen")).await;
         assert_eq!(saved_latency("stolen").await, Some(21));
+    }
+
+    #[wasm_bindgen_test]
+    async fn stolen_lock_ends_wait_for_last_save() {
+        let first = open_paused("slow-save").await;
+        wait_until("lock of the disk", async || is_locked(&disk("slow-save")).await).await;
+        let _blocker = block_table(&database("slow-save"), "cluster").await;
+        let second = spawn("slow-save");
+        second.open(settings(), Opening::TakeOver);
+        // The first tab stops its stores before it saves.
+        wait_for_release(&disk("slow-save")).await;
+
+        let _thief = locks::acquire(&database("slow-save"), LockMode::Steal, || {}).await;
+        wait_for_takeover(&first).await;
     }
 
     #[wasm_bindgen_test]

@@ -433,8 +433,9 @@ impl ConductorWorker {
         spawn_local(async move {
             match before {
                 Phase::Live(mut live) if requested => live.save_before_handover().await,
-                Phase::TakenOver => return,
-                Phase::Waiting | Phase::Opening(_) | Phase::Failed(_) | Phase::Live(_) => {}
+                // An earlier request is still saving, and will exit.
+                Phase::TakenOver if requested => return,
+                _ => {}
             }
             PAGE.send(&FromConductor::TakenOver);
             // Exiting releases the lock. It also cancels an opening or a reset that is under way,
