@@ -2,13 +2,22 @@
 const root = document.documentElement;
 const all = (selector) => [...document.querySelectorAll(selector)];
 
+// The page can change between a choice and its click, so a failure also lists what was hit.
+if (!window.hits) {
+  window.hits = [];
+  const record = ({ target }) => hits.push(target.closest("[data-testid]")?.dataset.testid);
+  addEventListener("click", record, { capture: true });
+}
+
 function findProblem() {
   if (root.dataset.failed) return `the page failed: ${document.body.innerText}`;
   const [error] = all("[data-testid=blocking-screen], [data-notice=Unreadable]");
   if (error) return error.textContent;
   // The reasons of internal errors are English in both languages.
   const internal = /panick|diverged|worker exited|cannot be read|could not read|has no event/;
-  return all("[role=alert]").map((alert) => alert.textContent).find((text) => internal.test(text));
+  const alerts = all("[role=alert]").map((alert) => alert.textContent);
+  // Escape cancels the replay of a challenge's moves, and the page says so.
+  return alerts.find((text) => internal.test(text) && !text.includes("it was canceled"));
 }
 
 // A violation is expected in a prepared run, and after the user has broken an assumption of Raft.
@@ -38,7 +47,8 @@ const controls = all("button, a[href], summary, [role=option], [role=slider], [r
 // Choose the kind of control first, so that a long log does not get most of the clicks.
 const kinds = [...Map.groupBy(controls.flatMap(toTarget), ({ name }) => name).values()];
 const kind = kinds[arguments[0] % kinds.length];
+const problem = findProblem() ?? findUnexplainedViolation();
 return {
-  problem: findProblem() ?? findUnexplainedViolation() ?? null,
+  problem: problem ? `${problem} (hit since the page loaded: ${hits.join(", ")})` : null,
   target: kind?.[Math.floor(arguments[0] / kinds.length) % kind.length] ?? null,
 };
