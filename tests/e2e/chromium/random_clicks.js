@@ -17,7 +17,8 @@ function findProblem() {
   const internal = /panick|diverged|worker exited|cannot be read|could not read|has no event/;
   const alerts = all("[role=alert]").map((alert) => alert.textContent);
   // Escape cancels the replay of a challenge's moves, and the page says so.
-  return alerts.find((text) => internal.test(text) && !text.includes("it was canceled"));
+  const canceled = /cannot be read: it was canceled/;
+  return alerts.find((text) => internal.test(text) && !canceled.test(text));
 }
 
 // A violation is expected in a prepared run, and after the user has broken an assumption of Raft.
