@@ -119,8 +119,9 @@ impl Msg {
         }
     }
 
-    /// Whether a run that is still loading must not replace the view after this message.
-    pub(crate) const fn cancels_view_jobs(&self) -> bool {
+    /// Whether the message needs the displayed run in the replay worker. It cancels a run that is
+    /// still loading, or is ignored if that would not bring the displayed one back.
+    pub(crate) const fn uses_displayed_run(&self) -> bool {
         matches!(
             self,
             Self::Player(

@@ -25,7 +25,10 @@ impl Model {
             return;
         }
         let session = &mut self.page.session;
-        if msg.cancels_view_jobs() && session.has_pending_view_job() {
+        if msg.uses_displayed_run() && session.has_pending_view_job() {
+            if session.is_replacing_recording() {
+                return;
+            }
             session.cancel_jobs();
         }
         self.route(msg);

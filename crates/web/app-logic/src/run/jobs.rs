@@ -55,12 +55,12 @@ impl Session {
     }
 
     /// Cancels all jobs. The page returns to the present if it was waiting for another position, or
-    /// if the replay worker has already dropped the displayed run for another one.
+    /// if the displayed recording is being replaced.
     pub(crate) fn cancel_jobs(&mut self) {
         if self.queries.is_pending(&Purpose::Script) {
             self.send(ToConductor::CancelScript);
         }
-        let loses_position = self.is_seeking() || self.is_opening_run() && self.shows_recording();
+        let loses_position = self.is_seeking() || self.is_replacing_recording();
         self.terminate_replay_worker();
         if loses_position {
             self.go_live();

@@ -14,6 +14,11 @@ impl Session {
         self.queries.is_pending(&Purpose::OpenRun)
     }
 
+    /// Whether the replay worker has dropped the displayed recording for one that is still loading.
+    pub(crate) fn is_replacing_recording(&self) -> bool {
+        self.is_opening_run() && self.shows_recording()
+    }
+
     /// Loads `run`. Unless it is derived from the displayed run, it opens on top of the user's own
     /// cluster, so that there is never more than one way back.
     pub(crate) fn open_run(&mut self, run: OtherRun, source: Source) {
@@ -33,6 +38,7 @@ impl Session {
         }
         self.stop_playing();
         if let Some(player) = self.player_mut() {
+            player.pending_seek = None;
             player.next_seek = None;
         }
         self.load_run(run, source);

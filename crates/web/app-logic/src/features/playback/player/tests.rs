@@ -2,7 +2,7 @@
 
 use frames::action::Action;
 use protocol::{
-    FromConductor, Overview, ReplayError, ReplayResult, Run, ToConductor,
+    FromConductor, Overview, ReplayError, ReplayResult, RequestId, Run, ToConductor,
     figure::{FigureStage, FigureStages, Panel},
     lesson::Text,
 };
@@ -19,11 +19,12 @@ use crate::{
         events::EventView,
         playback::PlaybackMsg,
         presenter::PresenterMsg,
+        share::ShareMsg,
         side_panel::Tab,
         timeline::{TimelineMsg, viewport::ViewportChange},
     },
     fixtures::frame,
-    run::WaypointText,
+    run::{Source, WaypointText},
     testing::{
         answer, dispatch, finish_seek, frame_mut, moment, open_page_at_url, open_run, overview,
         receive, receive_frame, recorded_run, request_id, sent, sent_runs, sent_seek, shown_time,
@@ -331,4 +332,51 @@ fn run_loaded_after_navigating_away_is_ignored() {
         assert!(sent(&effects).contains(&ToConductor::EndWatch), "{msg:?}");
         assert!(!model.session.shows_recording(), "{msg:?}");
     }
+}
+
+#[test]
+fn command_for_replaced_recording_does_not_reach_cluster() {
+    let commands: [Msg; 6] = [
+        PlayerMsg::Copy(vec![Action::Crash { store: S2 }]).into(),
+        PlayerMsg::OnRealDisks.into(),
+        PlayerMsg::Scrub(VirtualTime::new(4_000)).into(),
+        PlayerMsg::Next.into(),
+        PlayerMsg::PlayOrPause.into(),
+        ShareMsg::CreateLink.into(),
+    ];
+    for msg in commands {
+        let mut model = page_with_scenario();
+        let request = dispatch(&mut model, PlayerMsg::Open(OtherRun::Recording(Vec::new())));
+        assert_eq!(dispatch(&mut model, msg.clone()), [], "{msg:?}");
+        answer(&mut model, &request, recorded_run());
+        assert_eq!(model.session.source(), Some(&Source::Shared), "{msg:?}");
+    }
+}
+
+/// A page in the past of its cluster that opens a run before its latest seek has finished.
+struct InterruptedSeek {
+    model: Model,
+    seek: RequestId,
+}
+
+fn open_run_during_seek() -> InterruptedSeek {
+    let mut model = page_in_the_past();
+    let seek = request_id(&dispatch(&mut model, PlayerMsg::GoTo(time_goal(2_000))));
+    dispatch(&mut model, PlayerMsg::Open(OtherRun::Recording(Vec::new())));
+    InterruptedSeek { model, seek }
+}
+
+#[test]
+fn copy_that_cancels_loading_starts_at_displayed_moment() {
+    let InterruptedSeek { mut model, .. } = open_run_during_seek();
+    let effects = dispatch(&mut model, PlayerMsg::Copy(Vec::new()));
+    assert_eq!(sought(&effects), Some(time_goal(4_000)));
+}
+
+#[test]
+fn failure_of_interrupted_seek_does_not_cancel_loading() {
+    let InterruptedSeek { mut model, seek } = open_run_during_seek();
+    let error = ReplayError::Recording { reason: "another run was opened".to_owned() };
+    receive(&mut model, FromConductor::Replay { id: seek, result: Err(error) });
+    assert!(model.session.is_opening_run() && model.session.notices.is_empty());
 }
