@@ -3,7 +3,7 @@
 use cluster::{Recording, replay::replay};
 use frames::{Frame, ProcessStatus, action::Action};
 use gloo_timers::future::TimeoutFuture;
-use protocol::{Answer, Hashes, Hook, Query, Run, ToConductor};
+use protocol::{Answer, Hashes, Hook, OtherRun, Query, ReplayJob, ReplayResult, Run, ToConductor};
 use types::store::Command;
 use wasm_bindgen_test::wasm_bindgen_test;
 
@@ -108,4 +108,24 @@ async fn step_waits_for_slow_store() {
         assert_eq!(first.stores, settled.stores);
         assert_eq!(first.messages, settled.messages);
     }
+}
+
+#[wasm_bindgen_test]
+async fn queued_job_does_not_work_on_next_run() {
+    let live = LiveCluster::start("overtaken", three_replica_settings(3)).await;
+    // The second job is queued while the first one waits for the recording.
+    for id in [1, 2] {
+        live.send(&ToConductor::Replay { id, job: ReplayJob::Share { is_live: true } });
+    }
+    live.send(&ToConductor::Watch { id: 3, run: OtherRun::BuiltIn("figure-7".to_owned()) });
+
+    let mut has_opened = false;
+    for _ in 0..3 {
+        match live.next_job_result().await {
+            Ok(ReplayResult::Overview(_)) => has_opened = true,
+            Ok(_) => assert!(!has_opened, "a job has shared the figure instead of the cluster"),
+            Err(_) => {}
+        }
+    }
+    assert!(has_opened);
 }

@@ -1,6 +1,11 @@
 //! A cluster with a real conductor worker, real store workers and IndexedDB, but without the page.
 
-use std::{cell::RefCell, collections::BTreeMap, fmt::Debug, rc::Rc};
+use std::{
+    cell::RefCell,
+    collections::{BTreeMap, VecDeque},
+    fmt::Debug,
+    rc::Rc,
+};
 
 use frames::{
     Frame, OperationState, ProcessStatus, StoreFrame,
@@ -48,7 +53,7 @@ struct Inbox {
     frame: Option<Box<Frame>>,
     results: BTreeMap<RequestId, Result<ActionOutcome, ActionError>>,
     answers: BTreeMap<RequestId, Result<Answer, QueryError>>,
-    replay: Option<Result<ReplayResult, ReplayError>>,
+    replays: VecDeque<Result<ReplayResult, ReplayError>>,
     /// Notices and other news about storage and tabs, or `None` if the test expects none.
     notices: Option<Vec<FromConductor>>,
     /// Violations, crashed workers and other unexpected messages.
@@ -64,7 +69,7 @@ impl Inbox {
                 self.frame = None;
             }
             Ok(FromConductor::Answer { id, result }) => drop(self.answers.insert(id, result)),
-            Ok(FromConductor::Replay { result, .. }) => self.replay = Some(result),
+            Ok(FromConductor::Replay { result, .. }) => self.replays.push_back(result),
             Ok(FromConductor::Opened { disks: DiskKind::IndexedDb, .. }) => self.has_opened = true,
             Ok(FromConductor::Hello | FromConductor::ReplayAt(_)) => {}
             Ok(
@@ -240,8 +245,13 @@ impl LiveCluster {
     /// Runs a job on the replay worker and returns its result.
     pub(crate) async fn replay(&self, job: ReplayJob) -> ReplayResult {
         self.conductor.send(&ToConductor::Replay { id: 1, job });
-        let result = async || self.inbox.borrow_mut().replay.take().ok_or(());
-        self.poll("result of the job", result).await.expect("the job succeeds")
+        self.next_job_result().await.expect("the job succeeds")
+    }
+
+    /// Returns the results of replay jobs in the order in which they arrive.
+    pub(crate) async fn next_job_result(&self) -> Result<ReplayResult, ReplayError> {
+        let result = async || self.inbox.borrow_mut().replays.pop_front().ok_or(());
+        self.poll("result of the job", result).await
     }
 
     /// Sends a playback command, and returns the first frame that satisfies `is_done`.

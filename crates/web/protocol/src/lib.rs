@@ -433,6 +433,9 @@ pub enum ReplayError {
     /// A branch would exceed a recording's limits on time or size.
     #[error("the run is too long for a branch; crash the store in a shorter run")]
     BranchTooLong,
+    /// The job is about the displayed run, but the replay worker is opening another one.
+    #[error("another run is loading; wait for it, or cancel it")]
+    Loading,
     /// The selected state could not be saved as a new cluster.
     #[error("failed to save: {reason}")]
     Unsaved {

@@ -133,7 +133,7 @@ impl Msg {
                     | PlayerMsg::Copy(_)
                     | PlayerMsg::OnRealDisks
             ) | Self::Region(RegionMsg::Show(_) | RegionMsg::ShowAdjacent { .. })
-                | Self::Steps(StepsMsg::Open(_))
+                | Self::Steps(StepsMsg::Open(_) | StepsMsg::OpenEntry(_))
                 | Self::Share(ShareMsg::CreateLink | ShareMsg::CreateFigure)
         )
     }

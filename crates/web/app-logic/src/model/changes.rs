@@ -1,6 +1,6 @@
 //! Tells the features what has happened to the session.
 
-use protocol::lesson::ToLesson;
+use protocol::{ReplayError, lesson::ToLesson};
 
 use crate::{
     Effect, Model, Msg, Overlay,
@@ -79,6 +79,7 @@ impl Model {
                 self.request(ShareMsg::JobsCanceled);
                 self.request(StepsMsg::JobsCanceled);
             }
+            SessionChange::JobRefused(id) => self.on_job_result(id, Err(ReplayError::Loading)),
         }
     }
 

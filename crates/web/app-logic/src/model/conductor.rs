@@ -184,7 +184,11 @@ impl Model {
         }
     }
 
-    fn on_job_result(&mut self, id: RequestId, result: Result<ReplayResult, ReplayError>) {
+    pub(super) fn on_job_result(
+        &mut self,
+        id: RequestId,
+        result: Result<ReplayResult, ReplayError>,
+    ) {
         let session = &mut self.page.session;
         session.queries.job_at = None;
         let Some(purpose) = session.queries.pending.remove(&id) else {

@@ -30,6 +30,8 @@ impl Model {
                 return;
             }
             session.cancel_jobs();
+            // Otherwise the cancellation would also hit the job that `msg` starts.
+            self.drain_requests();
         }
         self.route(msg);
     }

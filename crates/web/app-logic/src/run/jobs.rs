@@ -28,9 +28,14 @@ impl Purpose {
 }
 
 impl Session {
+    /// Starts a job on the displayed run. It fails while the replay worker is opening another one.
     pub(crate) fn start_job(&mut self, purpose: Purpose, job: ReplayJob) -> RequestId {
         let id = self.queries.add(purpose);
-        self.send(ToConductor::Replay { id, job });
+        if self.loading.is_some() && self.is_opening_run() {
+            self.changes.push(SessionChange::JobRefused(id));
+        } else {
+            self.send(ToConductor::Replay { id, job });
+        }
         id
     }
 
@@ -76,9 +81,15 @@ impl Session {
         if self.is_opening_run() {
             self.send(ToConductor::EndWatch);
         }
+        self.abandon_jobs();
+    }
+
+    /// Stops waiting for the jobs that the user has started, so that their results are ignored.
+    pub(super) fn abandon_jobs(&mut self) {
         self.loading = None;
         if let Some(player) = self.player_mut() {
             player.pending_seek = None;
+            player.next_seek = None;
         }
         self.queries.pending.retain(|_, purpose| !purpose.is_job());
         self.queries.job_at = None;

@@ -6,7 +6,7 @@
 use std::rc::Rc;
 
 use frames::{Frame, permission::Permission};
-use protocol::{ToConductor, figure::Panel, scenario::ScenarioFile};
+use protocol::{RequestId, ToConductor, figure::Panel, scenario::ScenarioFile};
 use types::{id::StoreId, verdict::Violation};
 
 use crate::{
@@ -117,8 +117,10 @@ pub(crate) enum SessionChange {
     Position,
     /// The player has reached a waypoint that is about this panel.
     Panel(Panel),
-    /// The replay worker has been terminated, so its jobs will not be answered.
+    /// The jobs that the user was waiting for will not be answered.
     JobsCanceled,
+    /// This job was not started, because another run is loading.
+    JobRefused(RequestId),
 }
 
 /// The cluster that the conductor runs, and what the page displays instead of it or on top of it.

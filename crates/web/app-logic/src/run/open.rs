@@ -37,10 +37,7 @@ impl Session {
             self.go_live();
         }
         self.stop_playing();
-        if let Some(player) = self.player_mut() {
-            player.pending_seek = None;
-            player.next_seek = None;
-        }
+        self.abandon_jobs();
         self.load_run(run, source);
     }
 

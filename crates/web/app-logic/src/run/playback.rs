@@ -103,10 +103,6 @@ impl Session {
 
     /// Plays from the displayed moment, or from the start if that moment is the end.
     fn play(&mut self, real_ms: f64) {
-        // The seeks would move the run that is loading.
-        if self.is_opening_run() {
-            return;
-        }
         let end = self.newest_frame().map(|newest| newest.now);
         let Some(player) = self.player_mut() else {
             return;

@@ -114,6 +114,8 @@ impl Session {
                 self.set_player_frame(*frame);
             }
             Err(ReplayError::NotFound { .. }) if next.is_some() => {}
+            // The run that is loading will replace this player.
+            Err(ReplayError::Loading) => return self.stop_playing(),
             Err(error) => return self.on_seek_failed(error),
         }
         match next {

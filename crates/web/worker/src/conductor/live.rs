@@ -200,7 +200,10 @@ impl Live {
             ToConductor::Query { id, query } => self.on_query(id, query),
             ToConductor::Replay { id, job } => self.replay.enqueue(id, job),
             ToConductor::EndReplay => self.replay.terminate("it was canceled"),
-            ToConductor::Watch { id, run } => self.replay.open_other_run(id, run),
+            ToConductor::Watch { id, run } => {
+                self.replay.refuse_queued_jobs();
+                self.replay.open_other_run(id, run);
+            }
             ToConductor::EndWatch => self.replay.close_other_run(),
             ToConductor::Delete(cluster) => self.report_storage_usage(Some(cluster)),
             ToConductor::Hook(Hook::BusyReplay { ms }) => {

@@ -176,6 +176,13 @@ impl ReplayWorker {
         }
     }
 
+    /// Fails the jobs that have not started, which would otherwise work on the next run.
+    pub(super) fn refuse_queued_jobs(&mut self) {
+        for (id, _) in std::mem::take(&mut self.queued) {
+            send_replay_error(id, ReplayError::Loading);
+        }
+    }
+
     /// Loads a run other than this cluster's into the worker, such as a file, a scenario or a bug
     /// demo.
     pub(super) fn open_other_run(&mut self, id: RequestId, run: OtherRun) {

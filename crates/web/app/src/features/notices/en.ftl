@@ -49,6 +49,7 @@ notice-unreadable = This page could not read a message from the engine: { $reaso
 notice-not-allowed = This page does not allow that action.
 notice-other-engine = This is a new cluster. The one that you saved with engine { $engine } is still in this browser, but only a release with that engine can open it.
 notice-no-recording = This run cannot be shown: { $reason }.
+notice-run-loading = Another run is loading. Wait for it, or cancel it.
 notice-not-found = No matching event in this part of the run.
 notice-host = The host page sent an invalid request: { $reason }
 notice-file = The file cannot be used: { $reason }

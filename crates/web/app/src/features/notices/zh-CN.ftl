@@ -49,6 +49,7 @@ notice-unreadable = 本页无法读取引擎的消息：{ $reason }
 notice-not-allowed = 本页面不允许此操作。
 notice-other-engine = 这是一个新集群。你用引擎 { $engine } 保存的集群仍在此浏览器中，但只有使用该引擎的版本才能打开。
 notice-no-recording = 无法显示这次运行：{ $reason }。
+notice-run-loading = 正在加载另一次运行。请稍候，或取消加载。
 notice-not-found = 这段运行中没有发生过。
 notice-host = 宿主页面发送了无效请求：{ $reason }
 notice-file = 无法使用此文件：{ $reason }

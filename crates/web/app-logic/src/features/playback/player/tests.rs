@@ -1,6 +1,6 @@
 //! Tests of time travel and of the player.
 
-use frames::action::Action;
+use frames::{action::Action, steps::Subject};
 use protocol::{
     FromConductor, Overview, ReplayError, ReplayResult, RequestId, Run, ToConductor,
     figure::{FigureStage, FigureStages, Panel},
@@ -21,6 +21,7 @@ use crate::{
         presenter::PresenterMsg,
         share::ShareMsg,
         side_panel::Tab,
+        steps::{Stepper, StepsMsg},
         timeline::{TimelineMsg, viewport::ViewportChange},
     },
     fixtures::frame,
@@ -336,12 +337,11 @@ fn run_loaded_after_navigating_away_is_ignored() {
 
 #[test]
 fn command_for_replaced_recording_does_not_reach_cluster() {
-    let commands: [Msg; 6] = [
+    let commands: [Msg; 5] = [
         PlayerMsg::Copy(vec![Action::Crash { store: S2 }]).into(),
         PlayerMsg::OnRealDisks.into(),
         PlayerMsg::Scrub(VirtualTime::new(4_000)).into(),
         PlayerMsg::Next.into(),
-        PlayerMsg::PlayOrPause.into(),
         ShareMsg::CreateLink.into(),
     ];
     for msg in commands {
@@ -351,6 +351,33 @@ fn command_for_replaced_recording_does_not_reach_cluster() {
         answer(&mut model, &request, recorded_run());
         assert_eq!(model.session.source(), Some(&Source::Shared), "{msg:?}");
     }
+}
+
+#[test]
+fn no_job_is_sent_while_another_run_loads() {
+    let mut model = page_with_scenario();
+    dispatch(&mut model, PlayerMsg::Open(OtherRun::Recording(Vec::new())));
+    assert_eq!(sent(&dispatch(&mut model, Msg::Run(commands::SAVE_RECORDING.command()))), []);
+    dispatch(&mut model, PlayerMsg::PlayOrPause);
+    assert_eq!(sent(&model.update(Event::AdvancePlayback, 100.0)), []);
+    assert!(model.session.is_opening_run() && !model.session.is_playing());
+}
+
+#[test]
+fn copy_is_ignored_after_another_run_was_requested() {
+    let mut model = page_in_the_past();
+    let request = dispatch(&mut model, PlayerMsg::Copy(Vec::new()));
+    dispatch(&mut model, PlayerMsg::Open(OtherRun::Recording(Vec::new())));
+    assert_eq!(answer(&mut model, &request, ReplayResult::UnsavedCopy(Vec::new())), []);
+}
+
+#[test]
+fn steps_that_cancel_loading_stay_open() {
+    let mut model = open_page(frame(9_000));
+    dispatch(&mut model, PlayerMsg::Open(OtherRun::Recording(Vec::new())));
+    dispatch(&mut model, StepsMsg::Open(Subject::LatestAction));
+    assert!(!model.session.is_opening_run());
+    assert_ne!(model.steps, Stepper::default());
 }
 
 /// A page in the past of its cluster that opens a run before its latest seek has finished.
