@@ -112,7 +112,7 @@ async fn step_waits_for_slow_store() {
 
 #[wasm_bindgen_test]
 async fn queued_job_does_not_work_on_next_run() {
-    let live = LiveCluster::start("overtaken", three_replica_settings(3)).await;
+    let live = LiveCluster::start("queued-job", three_replica_settings(3)).await;
     // The second job is queued while the first one waits for the recording.
     for id in [1, 2] {
         live.send(&ToConductor::Replay { id, job: ReplayJob::Share { is_live: true } });
