@@ -44,7 +44,7 @@ impl Visitor {
 
 /// The tool isolates the first leader, which a slow browser may have deposed already.
 fn has_leader_in_majority(frame: &Frame) -> bool {
-    let majority = frame.cut.iter().find(|group| group.len() > 1);
+    let majority = frame.cut.iter().max_by_key(|group| group.len());
     let mut leaders = frame.stores.iter().filter(|store| store.role == Role::Leader);
     majority.is_some_and(|majority| leaders.any(|leader| majority.contains(&leader.id)))
 }
@@ -140,6 +140,11 @@ async fn guide_leads_through_six_operations() -> Result<()> {
                 page.click(&by("tab-start")).await?;
             }
             page.wait_for_data(&step, "done", "true").await?;
+            if name == "partition" {
+                // An election after healing would disable the next step under the pointer.
+                let has_leader = |frame: &Frame| has_leader_in_majority(frame).then_some(());
+                page.wait_for_frame("the majority has a leader", has_leader).await?;
+            }
         }
         page.find(&by("guide-finished")).await?;
         check_tabs_stay_in_place(&page, fixture.kind).await?;
