@@ -245,9 +245,12 @@ impl Model {
             Purpose::OpenRun => session.on_run_opened(Err(error)),
             Purpose::Share => self.request(ShareMsg::Encoded(Err(error))),
             Purpose::HostLink(request) => self.request(HostMsg::Encoded(request, Err(error))),
-            Purpose::Copy(_) | Purpose::Figure | Purpose::Moves | Purpose::Undo => {
-                session.notify(PageNotice::NoMoment(error));
-            }
+            Purpose::Copy(_)
+            | Purpose::Figure
+            | Purpose::Moves
+            | Purpose::Undo
+            | Purpose::Recording
+            | Purpose::Disks => session.notify(PageNotice::NoMoment(error)),
             Purpose::Steps | Purpose::Crash => {
                 session.notify(PageNotice::NoMoment(error));
                 self.request(StepsMsg::JobsCanceled);
@@ -258,7 +261,6 @@ impl Model {
             }
             // These are repeated, or the page shows no result for them.
             Purpose::Act | Purpose::Autosave | Purpose::Inspect | Purpose::RowsBefore => {}
-            Purpose::Recording | Purpose::Disks => {}
             // These are never jobs.
             Purpose::Submit | Purpose::Setting(_) | Purpose::HostAct(_) => {}
             Purpose::File | Purpose::Script => {}

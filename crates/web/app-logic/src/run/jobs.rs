@@ -31,7 +31,7 @@ impl Session {
     /// Starts a job on the displayed run. It fails while the replay worker is opening another one.
     pub(crate) fn start_job(&mut self, purpose: Purpose, job: ReplayJob) -> RequestId {
         let id = self.queries.add(purpose);
-        if self.loading.is_some() && self.is_opening_run() {
+        if self.loading.is_some() {
             self.changes.push(SessionChange::JobRefused(id));
         } else {
             self.send(ToConductor::Replay { id, job });
@@ -81,12 +81,15 @@ impl Session {
         if self.is_opening_run() {
             self.send(ToConductor::EndWatch);
         }
+        // A canceled download is not a failure to report.
+        self.queries.discard(&Purpose::Recording);
+        self.queries.discard(&Purpose::Disks);
         self.abandon_jobs();
     }
 
     /// Stops waiting for the jobs that the user has started, so that their results are ignored.
     pub(super) fn abandon_jobs(&mut self) {
-        self.loading = None;
+        self.stop_opening_run();
         if let Some(player) = self.player_mut() {
             player.pending_seek = None;
             player.next_seek = None;

@@ -49,9 +49,16 @@ impl Session {
         self.send(ToConductor::Watch { id, run });
     }
 
+    /// Stops waiting for another run, and returns its source if the replay worker was loading it.
+    pub(super) fn stop_opening_run(&mut self) -> Option<Source> {
+        self.queries.discard(&Purpose::OpenRun);
+        self.notices.retain(|notice| notice.what != PageNotice::NoMoment(ReplayError::Loading));
+        self.loading.take()
+    }
+
     /// Displays the run that has loaded, or a notice if that failed.
     pub(crate) fn on_run_opened(&mut self, result: Result<Box<Overview>, ReplayError>) {
-        let Some(source) = self.loading.take() else {
+        let Some(source) = self.stop_opening_run() else {
             return;
         };
         match result {

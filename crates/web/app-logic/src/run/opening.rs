@@ -329,7 +329,7 @@ pub(crate) fn on_recording(session: &mut Session, result: Result<Vec<u8>, FetchE
             session.origin = Origin::of_link(recording, session);
         }
         Ok(recording) => {
-            session.queries.discard(&Purpose::OpenRun);
+            session.stop_opening_run();
             session.open_run(OtherRun::Recording(recording), Source::Shared);
         }
         Err(error) => abandon_recording(session, error.to_string()),
@@ -396,7 +396,9 @@ pub(crate) fn on_script_finished(session: &mut Session, result: Result<(), Scrip
         }
         // A script reports again when it passes the scenario's first stage.
         (Origin::Script(_), Ok(())) if session.opening.is_ready() => {}
-        (_, Ok(())) => session.queries.discard(&Purpose::OpenRun),
+        (_, Ok(())) => {
+            session.stop_opening_run();
+        }
         (_, Err(error)) if is_replaying_moves(session) => {
             return abandon_moves(session, error.to_string());
         }
@@ -555,6 +557,6 @@ fn abandon_recording(session: &mut Session, reason: String) {
         session.origin = Origin::Cluster;
     }
     session.goal = None;
-    session.queries.discard(&Purpose::OpenRun);
+    session.stop_opening_run();
     session.notify(PageNotice::NoRecording(ReplayError::Recording { reason }));
 }

@@ -17,6 +17,7 @@ use crate::{
     },
     features::{
         events::EventView,
+        logs::EntryId,
         playback::PlaybackMsg,
         presenter::PresenterMsg,
         share::ShareMsg,
@@ -25,7 +26,7 @@ use crate::{
         timeline::{TimelineMsg, viewport::ViewportChange},
     },
     fixtures::frame,
-    run::{Source, WaypointText},
+    run::{Source, WaypointText, notices::PageNotice},
     testing::{
         answer, dispatch, finish_seek, frame_mut, moment, open_page_at_url, open_run, overview,
         receive, receive_frame, recorded_run, request_id, sent, sent_runs, sent_seek, shown_time,
@@ -364,6 +365,34 @@ fn no_job_is_sent_while_another_run_loads() {
 }
 
 #[test]
+fn refused_download_has_a_notice_until_loading_ends() {
+    let endings: [fn(&mut Model, &[Effect]); 3] = [
+        |model, request| drop(answer(model, request, recorded_run())),
+        |model, _| drop(dispatch(model, PlayerMsg::Cancel)),
+        |model, _| model.session.restart_worker(),
+    ];
+    for end_loading in endings {
+        let mut model = page_with_scenario();
+        let request = dispatch(&mut model, PlayerMsg::Open(OtherRun::Recording(Vec::new())));
+        dispatch(&mut model, Msg::Run(commands::SAVE_RECORDING.command()));
+        let notices: Vec<_> = model.session.notices.iter().map(|notice| &notice.what).collect();
+        assert_eq!(notices, [&PageNotice::NoMoment(ReplayError::Loading)]);
+        end_loading(&mut model, &request);
+        assert_eq!(model.session.notices, []);
+    }
+}
+
+#[test]
+fn canceled_download_has_no_notice() {
+    let mut model = page_with_scenario();
+    let id = request_id(&dispatch(&mut model, Msg::Run(commands::SAVE_RECORDING.command())));
+    dispatch(&mut model, PlayerMsg::Cancel);
+    let error = ReplayError::Ended { reason: "it was canceled".to_owned() };
+    receive(&mut model, FromConductor::Replay { id, result: Err(error) });
+    assert_eq!(model.session.notices, []);
+}
+
+#[test]
 fn copy_is_ignored_after_another_run_was_requested() {
     let mut model = page_in_the_past();
     let request = dispatch(&mut model, PlayerMsg::Copy(Vec::new()));
@@ -378,6 +407,14 @@ fn steps_that_cancel_loading_stay_open() {
     dispatch(&mut model, StepsMsg::Open(Subject::LatestAction));
     assert!(!model.session.is_opening_run());
     assert_ne!(model.steps, Stepper::default());
+}
+
+#[test]
+fn steps_of_an_entry_cancel_loading() {
+    let mut model = open_page(frame(9_000));
+    dispatch(&mut model, PlayerMsg::Open(OtherRun::Recording(Vec::new())));
+    dispatch(&mut model, StepsMsg::OpenEntry(EntryId { store: S2, index: 1 }));
+    assert!(!model.session.is_opening_run());
 }
 
 /// A page in the past of its cluster that opens a run before its latest seek has finished.
