@@ -21,7 +21,8 @@ pub fn describe_page_notice(notice: &PageNotice) -> Vec<Message> {
     let sentence = match notice {
         PageNotice::Notice(inner) => return describe_notice(inner),
         PageNotice::AdminFailed(request) => return admin::describe_failure(request),
-        PageNotice::NoFile(error) => {
+        PageNotice::NoFile(None) => message!("notice-no-file"),
+        PageNotice::NoFile(Some(error)) => {
             return vec![message!("notice-no-file"), describe_query_error(error)];
         }
         PageNotice::Action(error) => describe_action_error(error),

@@ -178,7 +178,7 @@ impl Model {
                 self.save("raftdisks", export::encode(&disks));
             }
             (Purpose::Recording | Purpose::Disks, Err(error)) => {
-                self.page.session.notify(PageNotice::NoFile(error));
+                self.page.session.notify(PageNotice::NoFile(Some(error)));
             }
             _ => {}
         }
@@ -245,6 +245,9 @@ impl Model {
             Purpose::OpenRun => session.on_run_opened(Err(error)),
             Purpose::Share => self.request(ShareMsg::Encoded(Err(error))),
             Purpose::HostLink(request) => self.request(HostMsg::Encoded(request, Err(error))),
+            Purpose::Recording | Purpose::Disks if error != ReplayError::Loading => {
+                session.notify(PageNotice::NoFile(None));
+            }
             Purpose::Copy(_)
             | Purpose::Figure
             | Purpose::Moves

@@ -81,9 +81,6 @@ impl Session {
         if self.is_opening_run() {
             self.send(ToConductor::EndWatch);
         }
-        // A canceled download is not a failure to report.
-        self.queries.discard(&Purpose::Recording);
-        self.queries.discard(&Purpose::Disks);
         self.abandon_jobs();
     }
 

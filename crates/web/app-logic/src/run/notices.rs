@@ -35,8 +35,8 @@ pub enum PageNotice {
     Crashed(StoreId, CrashMoment),
     /// A message from a worker could not be decoded.
     Unreadable(String),
-    /// A file could not be created.
-    NoFile(protocol::QueryError),
+    /// A file could not be created, with the error of the store that caused it, if any.
+    NoFile(Option<protocol::QueryError>),
     /// The recording is too large to fit in a share link.
     TooLong,
     /// A recording from a file cannot be shown.

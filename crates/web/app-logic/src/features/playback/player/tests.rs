@@ -383,13 +383,12 @@ fn refused_download_has_a_notice_until_loading_ends() {
 }
 
 #[test]
-fn canceled_download_has_no_notice() {
+fn failed_download_has_a_notice() {
     let mut model = page_with_scenario();
     let id = request_id(&dispatch(&mut model, Msg::Run(commands::SAVE_RECORDING.command())));
-    dispatch(&mut model, PlayerMsg::Cancel);
-    let error = ReplayError::Ended { reason: "it was canceled".to_owned() };
+    let error = ReplayError::Ended { reason: "panic".to_owned() };
     receive(&mut model, FromConductor::Replay { id, result: Err(error) });
-    assert_eq!(model.session.notices, []);
+    assert_eq!(model.session.notices[0].what, PageNotice::NoFile(None));
 }
 
 #[test]
