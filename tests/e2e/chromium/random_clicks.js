@@ -16,7 +16,7 @@ function findProblem() {
   // The reasons of internal errors are English in both languages.
   const internal = /panick|diverged|worker exited|cannot be read|could not read|has no event/;
   const alerts = all("[role=alert]").map((alert) => alert.textContent);
-  // Escape cancels the replay of a challenge's moves, and the page says so.
+  // A click can cancel the replay of a challenge's moves, and the page says so.
   const canceled = /cannot be read: it was canceled/;
   return alerts.find((text) => internal.test(text) && !canceled.test(text));
 }

@@ -120,7 +120,7 @@ impl Msg {
     }
 
     /// Whether the message needs the displayed run in the replay worker. It cancels a run that is
-    /// still loading, or is ignored if that would not bring the displayed one back.
+    /// still loading, or is ignored if that would lose the displayed run or a challenge's moves.
     pub(crate) const fn uses_displayed_run(&self) -> bool {
         matches!(
             self,

@@ -26,7 +26,7 @@ impl Model {
         }
         let session = &mut self.page.session;
         if msg.uses_displayed_run() && session.has_pending_view_job() {
-            if session.is_replacing_recording() {
+            if session.is_replacing_recording() || session.is_replaying_moves() {
                 return;
             }
             session.cancel_jobs();

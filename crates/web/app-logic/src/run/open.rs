@@ -4,7 +4,7 @@ use frames::Frame;
 use protocol::{Goal, OtherRun, Overview, ReplayError, ToConductor};
 
 use crate::run::{
-    Displayed, NamedRun, Phase, Player, Recording, Session, SessionChange, Source,
+    Displayed, NamedRun, Phase, Player, Recording, Resumed, Session, SessionChange, Source,
     notices::PageNotice, queries::Purpose,
 };
 
@@ -17,6 +17,12 @@ impl Session {
     /// Whether the replay worker has dropped the displayed recording for one that is still loading.
     pub(crate) fn is_replacing_recording(&self) -> bool {
         self.is_opening_run() && self.shows_recording()
+    }
+
+    /// Whether a challenge is replaying the user's moves, after a reload or *Undo*. Canceling that
+    /// loses them.
+    pub(crate) fn is_replaying_moves(&self) -> bool {
+        self.resumed == Some(Resumed::Moves) && !self.opening.is_ready()
     }
 
     /// Loads `run`. Unless it is derived from the displayed run, it opens on top of the user's own
@@ -49,7 +55,8 @@ impl Session {
         self.send(ToConductor::Watch { id, run });
     }
 
-    /// Stops waiting for another run, and returns its source if the replay worker was loading it.
+    /// Stops waiting for another run, and closes the notice that it is loading. Returns its source
+    /// if the replay worker was loading it.
     pub(super) fn stop_opening_run(&mut self) -> Option<Source> {
         self.queries.discard(&Purpose::OpenRun);
         self.notices.retain(|notice| notice.what != PageNotice::NoMoment(ReplayError::Loading));

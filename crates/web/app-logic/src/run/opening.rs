@@ -399,7 +399,7 @@ pub(crate) fn on_script_finished(session: &mut Session, result: Result<(), Scrip
         (_, Ok(())) => {
             session.stop_opening_run();
         }
-        (_, Err(error)) if is_replaying_moves(session) => {
+        (_, Err(error)) if session.is_replaying_moves() => {
             return abandon_moves(session, error.to_string());
         }
         (origin, Err(error)) if origin.is_foreign() => {
@@ -523,7 +523,7 @@ pub(crate) fn continue_embed(session: &mut Session, recording: Vec<u8>) {
 
 /// A store in a recorded run may have crashed the worker, so the cluster opens without that run.
 pub(crate) fn on_worker_exit(session: &mut Session, error: String) {
-    if is_replaying_moves(session) {
+    if session.is_replaying_moves() {
         return abandon_moves(session, error);
     }
     if session.origin.is_foreign() && !session.opening.is_ready() {
@@ -536,10 +536,6 @@ pub(crate) fn on_worker_exit(session: &mut Session, error: String) {
         _ => session.phase = Phase::Died(error),
     }
     session.effects.push(Effect::StopWorker);
-}
-
-fn is_replaying_moves(session: &Session) -> bool {
-    session.resumed == Some(Resumed::Moves) && !session.opening.is_ready()
 }
 
 /// Starts the challenge from its beginning, because its saved run cannot be replayed.

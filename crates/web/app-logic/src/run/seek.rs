@@ -200,7 +200,7 @@ impl Session {
 
     /// Closes the player, and shows the present of the cluster.
     pub(crate) fn go_live(&mut self) {
-        if self.has_pending_view_job() {
+        if self.has_pending_view_job() && !self.is_replaying_moves() {
             self.terminate_replay_worker();
         }
         if self.shows_figure() {

@@ -19,7 +19,10 @@ use crate::{
         self,
         tests::{dispatch_actions, open_page},
     },
-    features::{guide, inspector::Section, lessons::tests::with_lesson_step, side_panel::Tab},
+    features::{
+        guide, inspector::Section, lessons::tests::with_lesson_step, playback::PlayerMsg,
+        side_panel::Tab,
+    },
     fixtures::frame,
     run::{Origin, speed::Speed},
     testing::{page_at_url, receive_hello, sent},
@@ -222,6 +225,18 @@ fn challenge_continues_after_a_reload_until_it_is_reset() {
     let effects = model.update(Event::Msg(Msg::Confirm(commands::RESET.command())), 0.0);
     assert_eq!(effects, [Effect::StartWorker]);
     assert_eq!((model.worker_role(), &model.session.saved_moves), ("simulated", &None));
+}
+
+#[test]
+fn only_the_cancel_button_gives_up_the_moves_of_a_challenge() {
+    let cancels = |msg: Msg| {
+        let (mut model, _) = open_challenge(saved_state_of_solved_challenge());
+        sent(&model.update(Event::Msg(msg), 0.0)).contains(&ToConductor::EndReplay)
+    };
+    assert!(!cancels(Msg::Close));
+    assert!(!cancels(PlayerMsg::Back.into()));
+    assert!(!cancels(PlayerMsg::GoLive.into()));
+    assert!(cancels(PlayerMsg::Cancel.into()));
 }
 
 #[test]
