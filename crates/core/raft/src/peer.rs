@@ -514,7 +514,9 @@ impl Peer {
         }
         self.role = Role::Follower;
         self.leader = leader;
-        if !(self.rules.injects(Bug::StaleVotesCounted) && is_new_term) {
+        // Votes count only in the election for which they were cast.
+        let keeps_stale_votes = self.rules.injects(Bug::StaleVotesCounted) && is_new_term;
+        if !keeps_stale_votes {
             self.votes.clear();
         }
         self.followers.clear();

@@ -341,16 +341,13 @@ pub(crate) fn make_peer(
     };
     let apply = state.storage.apply_state();
     let rules = store.rules;
-    let truncated = apply.truncated.index;
     let mut applied = apply.applied;
     if rules.injects(Bug::EntryReappliedOnRestart) {
-        applied = applied.prev().max(truncated);
+        applied = applied.prev().max(apply.truncated.index);
     }
-    let mut end = state.storage.last_index();
     if rules.injects(Bug::LogLostOnRestart) {
-        end = truncated;
+        entries.clear();
     }
-    entries.retain(|entry| entry.index <= end);
     let restored = Restored {
         hard_state: state.storage.hard_state(),
         truncated: apply.truncated,
