@@ -116,7 +116,7 @@ async fn copy_keeps_leader_term_and_log_across_reload() -> Result<()> {
         page.put("before", "1").await?;
         page.put("left", "2").await?;
         press(&page, ",").await?;
-        page.wait_for_data(&by("past"), "moving", "false").await?;
+        page.wait_for_data(&by("past"), "seeking", "false").await?;
         let copy_url = create_copy(&page).await?;
         for key in ["after", "later"] {
             page.wait_until_open().await?;

@@ -81,7 +81,7 @@ async fn lesson_step_and_scenario_position_survive_reload() -> Result<()> {
         page.wait_for_data(&by("player-position"), "stage", "2").await?;
         // The counter changes at once, and the player then plays to that stage in many seeks.
         page.wait_for_data(&by("transport-play"), "running", "false").await?;
-        page.wait_for_data(&by("past"), "moving", "false").await?;
+        page.wait_for_data(&by("past"), "seeking", "false").await?;
         let before: Vec<Value> = page.datasets(&by("past")).await?;
         reload_page(&page).await?;
         let now = before[0]["now"].as_str().unwrap_or_default();

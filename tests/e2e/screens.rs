@@ -314,7 +314,7 @@ const LONG_LABEL_SCENARIOS: [(&str, &str); 3] = [
 /// Waits until the page has rendered a playback position later than `after`, and returns that
 /// position in microseconds.
 async fn wait_for_position_after(page: &Page, after: u64) -> Result<u64> {
-    let script = "const bar = document.querySelector('[data-testid=past][data-moving=false]');
+    let script = "const bar = document.querySelector('[data-testid=past][data-seeking=false]');
         return Number(bar?.dataset.now ?? 0);";
     until("the moment is drawn", TIMEOUT, || async {
         let now: u64 = page.eval(script, &[]).await?;

@@ -30,7 +30,7 @@ async fn course_test_can_be_found_stepped_and_played() -> Result<()> {
         })
         .await?;
         let _: bool = page.eval(PAUSE_PLAYBACK, &[]).await?;
-        page.wait_for_data(&by("past"), "moving", "false").await?;
+        page.wait_for_data(&by("past"), "seeking", "false").await?;
         page.click(&by("course-step").with("step", "4")).await?;
         wait_for_step(&page, "4").await?;
         page.click(&by("player-back")).await?;

@@ -37,7 +37,7 @@ struct Position {
 async fn wait_for_next_position(page: &Page, previous: Option<&Position>) -> Result<Position> {
     let script = "await new Promise((done) => requestAnimationFrame(() => setTimeout(done)));
         const data = document.querySelector('[data-testid=lesson-step]')?.dataset;
-        const busy = '[aria-busy=true], [data-moving=true], [data-state=playing]';
+        const busy = '[aria-busy=true], [data-seeking=true], [data-state=playing]';
         if (!data || document.querySelector(busy)) return null;
         return { step: +data.step, tasks_done: +data.done, state: data.state };";
     until(format!("the lesson leaves {previous:?}"), TIMEOUT * 3, || async {

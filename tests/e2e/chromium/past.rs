@@ -53,7 +53,7 @@ async fn show_details(page: &Page, store: StoreId) -> Result<()> {
 
 /// Waits until the page has finished seeking and shows `event`.
 async fn wait_for_event(page: &Page, event: &str) -> Result<()> {
-    page.wait_for_data(&by("past"), "moving", "false").await?;
+    page.wait_for_data(&by("past"), "seeking", "false").await?;
     page.wait_for_data(&by("clock"), "event", event).await
 }
 
@@ -198,7 +198,7 @@ async fn rewind_to(page: &Page, event: EventId) -> Result<()> {
     while shown_event(page).await? >= event {
         page.find(&by("scrubber")).await?.focus().await?;
         press(page, LEFT_KEY).await?;
-        page.wait_for_data(&by("past"), "moving", "false").await?;
+        page.wait_for_data(&by("past"), "seeking", "false").await?;
     }
     let mut shown = shown_event(page).await?;
     while shown < event {
@@ -261,7 +261,7 @@ async fn timeline_click_shows_former_leader() -> Result<()> {
             return true;";
         let clicked_us = elected_at.plus(1_000_000).get();
         let _: bool = page.eval(click, &[clicked_us.into()]).await?;
-        page.wait_for_data(&by("past"), "moving", "false").await?;
+        page.wait_for_data(&by("past"), "seeking", "false").await?;
         let leader = by("store").with("store", &first.id.get().to_string());
         page.wait_for_data(&leader, "role", "leader").await?;
         page.wait_for_data(&leader, "status", "up").await?;
@@ -313,7 +313,7 @@ async fn opening_recording_preserves_own_cluster() -> Result<()> {
                 ensure!(!student.is_visible(&by("past")).await?);
             }
         }
-        student.wait_for_data(&by("past"), "moving", "false").await?;
+        student.wait_for_data(&by("past"), "seeking", "false").await?;
         student.wait_for_data(&by("clock"), "event", &end.event.to_string()).await?;
         let hash = format!("{:016x}", end.run);
         student.wait_for_data(&by("clock"), "runHash", &hash).await?;

@@ -122,7 +122,7 @@ async fn remove_follower(page: &Page) -> Result<()> {
 async fn copy_from_past(page: &Page) -> Result<()> {
     page.pause().await?;
     run_command(page, STEP_BACK.command()).await?;
-    page.wait_for_data(&by("past"), "moving", "false").await?;
+    page.wait_for_data(&by("past"), "seeking", "false").await?;
     run_command(page, CONTINUE_FROM_PAST.command()).await?;
     page.wait_until_hidden(&by("past")).await?;
     page.wait_until_open().await?;
@@ -180,7 +180,7 @@ async fn commands_work_by_touch_on_phone() -> Result<()> {
             count = wait_until_command_recorded(page, command, count).await?;
         }
         run_command(STEP_BACK.command()).await?;
-        page.wait_for_data(&by("past"), "moving", "false").await?;
+        page.wait_for_data(&by("past"), "seeking", "false").await?;
         run_command(CONTINUE_FROM_PAST.command()).await?;
         until("a copy is open", TIMEOUT, || async {
             let url = page.session.driver.current_url().await?;

@@ -25,7 +25,7 @@ async fn scenario_file_opens_or_reports_error() -> Result<()> {
         let page = fixture.page("").await?;
         let text = "before = ['up(S1)', 'crash S1', 'run 1 s']";
         open_scenario(&page, text).await?;
-        page.wait_for_data(&by("past"), "moving", "false").await?;
+        page.wait_for_data(&by("past"), "seeking", "false").await?;
         let crashed = by("store").with("store", "1");
         page.wait_for_data(&crashed, "status", "crashed").await?;
         page.click(&by("home")).await?;
@@ -88,7 +88,7 @@ async fn bug_link_opens_before_violation_and_plays() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&bug=snapshot_keeps_stale_log").await?;
         page.find(&by("shown-bug")).await?;
-        page.wait_for_data(&by("past"), "moving", "false").await?;
+        page.wait_for_data(&by("past"), "seeking", "false").await?;
         let before = read_position(&page).await?;
         page.click(&by("transport-play")).await?;
         until("the run resumes", TIMEOUT, || async {
@@ -109,7 +109,7 @@ async fn bug_panel_seeks_to_violation_and_marks_store() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.page("&bug=commit_quorum_too_small").await?;
         page.find(&by("shown-bug")).await?;
-        page.wait_for_data(&by("past"), "moving", "false").await?;
+        page.wait_for_data(&by("past"), "seeking", "false").await?;
         let marked = by("store").with("mark", "violation");
         ensure!(!page.is_visible(&marked).await?, "a store is marked before the violation");
         page.click(&by("tab-checks")).await?;

@@ -109,7 +109,7 @@ async fn copy_works_on_plain_http() -> Result<()> {
         page.put("later", "1").await?;
         page.pause().await?;
         press(&page, ",").await?;
-        page.wait_for_data(&by("past"), "moving", "false").await?;
+        page.wait_for_data(&by("past"), "seeking", "false").await?;
         create_copy(&page).await?;
         page.wait_for_frame("the copy runs", |frame| frame.pace.running.then_some(())).await?;
         ensure!(has_key(&page).await?);

@@ -19,7 +19,7 @@ async fn finder_loads_on_demand_and_plays_bug_demo() -> Result<()> {
         page.paste(&by("finder-text"), "lastIndex 12 < appliedIndex 40").await?;
         page.click(&by("finder-cause").with("cause", "snapshot-keeps-log")).await?;
         page.click(&by("finder-watch")).await?;
-        page.wait_for_data(&by("past"), "moving", "false").await?;
+        page.wait_for_data(&by("past"), "seeking", "false").await?;
         page.click(&by("tab-checks")).await?;
         let card = by("verdict").with("kind", "invariant");
         page.find(&card).await?;
@@ -28,7 +28,7 @@ async fn finder_loads_on_demand_and_plays_bug_demo() -> Result<()> {
         // With the bug disabled, the same run violates no invariant.
         page.click(&by("bug-switch")).await?;
         page.wait_for_data(&by("shown-bug"), "hasBug", "false").await?;
-        page.wait_for_data(&by("past"), "moving", "false").await?;
+        page.wait_for_data(&by("past"), "seeking", "false").await?;
         ensure!(!page.is_visible(&card).await?, "a violation is reported without the bug");
         // The visitor's own cluster is not affected.
         page.click(&by("home")).await?;

@@ -36,7 +36,7 @@ async fn share_link_opens_at_same_event() -> Result<()> {
         student.session.driver.goto(format!("{url}#{run}")).await?;
         // Unlike a navigation, this returns before the page has reloaded itself.
         student.wait_until_hidden(&figure).await?;
-        student.wait_for_data(&by("past"), "moving", "false").await?;
+        student.wait_for_data(&by("past"), "seeking", "false").await?;
         student.wait_for_data(&by("clock"), "event", &moment.event.to_string()).await?;
         let hash = format!("{:016x}", moment.run);
         student.wait_for_data(&by("clock"), "runHash", &hash).await?;

@@ -136,7 +136,7 @@ async fn guide_leads_through_six_operations() -> Result<()> {
             page.wait_for_data(&step, "done", "false").await?;
             page.click(&step).await?;
             if name == "inside" {
-                page.wait_for_data(&by("past"), "moving", "false").await?;
+                page.wait_for_data(&by("past"), "seeking", "false").await?;
                 page.click(&by("tab-start")).await?;
             }
             page.wait_for_data(&step, "done", "true").await?;
@@ -181,7 +181,7 @@ mod chromium {
             ensure!(page.eval::<u32>(script, &[]).await? > 0, "the logs have no indexes");
 
             page.click(&by("caption").inside("steps-open")).await?;
-            page.wait_for_data(&by("past"), "moving", "false").await?;
+            page.wait_for_data(&by("past"), "seeking", "false").await?;
             page.wait_for_data(&by("guide-line"), "step", "guide-partition").await?;
             page.click(&by("guide-go")).await?;
             page.wait_for_data(&by("guide-line"), "step", "guide-heal").await?;

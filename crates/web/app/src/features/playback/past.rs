@@ -25,7 +25,7 @@ pub fn PastActions() -> Html {
     };
     html! {
         <div class="past-actions" role="group" aria-label={description.clone()} data-testid="past"
-            data-now={past.now.get().to_string()} data-moving={past.is_seeking.to_string()}>
+            data-now={past.now.get().to_string()} data-seeking={past.is_seeking.to_string()}>
             if past.kind == PastKind::BeforeReload {
                 <span class="past-actions__note" title={t.t(key!("past-reload-note"))}>
                     { description.clone() }
