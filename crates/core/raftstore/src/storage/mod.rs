@@ -398,11 +398,6 @@ impl PeerStorage {
         self.hard_state
     }
 
-    /// The last log index as of the most recent Ready.
-    pub(crate) const fn last_index(&self) -> LogIndex {
-        self.last.index
-    }
-
     /// Returns the applied index as of the last flush and the truncated position as of the last
     /// compaction.
     pub(crate) const fn apply_state(&self) -> ApplyState {
