@@ -25,7 +25,7 @@ struct BuildError {
     details: Key,
 }
 
-const OLD_GO_ERROR: &str = "raftkit needs Go 1.24 or newer, and this is go1.21.6";
+const OLD_GO_ERROR: &str = "raftkit needs Go 1.27 or newer, and this is go1.21.6";
 const NO_RAFT_ERROR: &str = "found no Raft";
 
 const BUILD_ERRORS: [BuildError; 4] = [

@@ -1,5 +1,5 @@
 // Raftkit tests your own Raft (MIT 6.824, 6.5840 or TinyKV) in Raft Playground. Save this file in
-// your lab's directory, and run it there with Go 1.24 or later:
+// your lab's directory, and run it there with Go 1.27 or later:
 //
 //	go run raftkit.go -watch
 //

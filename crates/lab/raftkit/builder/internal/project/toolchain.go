@@ -10,9 +10,8 @@ import (
 	"raftkit/builder/internal/source"
 )
 
-// MinGoMinorVersion is the oldest supported minor version of Go. The web app cannot run programs
-// from older versions step by step.
-const MinGoMinorVersion = 24
+// MinGoMinorVersion is the oldest supported minor version of Go.
+const MinGoMinorVersion = 27
 
 // A toolchain is the Go installation that builds the lab. The lab's go.mod can select it.
 type toolchain struct {
