@@ -25,7 +25,7 @@ jobs:
         with:
           name: page
           path: dist
-      - run: rustup default 1.95
+      - run: rustup default 1.100
       - run: cargo xtask release --page dist --tag "$GITHUB_REF_NAME"
       # The release already exists if the tag was created on GitHub's release page.
       - working-directory: target/release-files
@@ -41,7 +41,7 @@ jobs:
     steps:
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
           registry-url: https://registry.npmjs.org
       - env:
           GH_TOKEN: ${{ github.token }}

@@ -22,7 +22,7 @@ jobs:
     runs-on: ubuntu-24.04
     # The tests install browsers from Debian packages. Ubuntu only ships them as snaps.
     container:
-      image: rust:1.95-bookworm
+      image: rust:1.100-bookworm
       options: --shm-size 2g
     timeout-minutes: 90
     steps:
@@ -32,7 +32,7 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
+          node-version: 26
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
       # Firefox may refuse to run as root in another user's home directory.
       - run: chown root "$HOME"
@@ -75,8 +75,8 @@ jobs:
           path: raft playground
       - uses: actions/setup-node@v5
         with:
-          node-version: 20
-      - run: rustup default 1.95
+          node-version: 26
+      - run: rustup default 1.100
       - uses: Swatinem/rust-cache@v2
         with:
           workspaces: raft playground

@@ -6,12 +6,10 @@ use crate::optional::Set;
 
 /// Computes a 128-bit hash.
 pub(crate) fn hash(numbers: [u64; 3]) -> u128 {
-    let mut bytes = [0; 24];
-    for (part, number) in bytes.chunks_exact_mut(8).zip(numbers) {
-        part.copy_from_slice(&number.to_le_bytes());
-    }
-    let high = codec::hash(&bytes);
-    let low = codec::chain(high, &bytes);
+    let words = numbers.map(u64::to_le_bytes);
+    let bytes = words.as_flattened();
+    let high = codec::hash(bytes);
+    let low = codec::chain(high, bytes);
     u128::from(high) << 64 | u128::from(low)
 }
 

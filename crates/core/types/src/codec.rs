@@ -1,7 +1,9 @@
 //! The encoding (postcard) and hash function (64-bit XXH3) for all data that is sent, stored,
 //! recorded or compared.
 
-use postcard::ser_flavors::Flavor;
+use std::convert::Infallible;
+
+use postcard::{BufferFull, DeserializerError, ser_flavors::Flavor};
 use serde::{Deserialize, Serialize, de::DeserializeOwned};
 
 /// A decoding failure.
@@ -12,7 +14,7 @@ pub enum DecodeError {
     Malformed {
         /// The expected type.
         what: String,
-        /// The decoder's error message.
+        /// What is wrong with the bytes.
         reason: String,
     },
     /// The input has extra bytes after the value.
@@ -73,15 +75,17 @@ struct VecFlavor<'a>(&'a mut Vec<u8>);
 
 impl Flavor for VecFlavor<'_> {
     type Output = ();
+    type PushError = Infallible;
+    type FinalizeError = Infallible;
 
     #[inline]
-    fn try_push(&mut self, byte: u8) -> postcard::Result<()> {
+    fn try_push(&mut self, byte: u8) -> Result<(), Infallible> {
         self.0.push(byte);
         Ok(())
     }
 
     #[inline]
-    fn try_extend(&mut self, bytes: &[u8]) -> postcard::Result<()> {
+    fn try_extend(&mut self, bytes: &[u8]) -> Result<(), Infallible> {
         if bytes.len() <= MAX_BYTEWISE_COPY_LEN {
             for byte in bytes {
                 self.0.push(*byte);
@@ -92,7 +96,7 @@ impl Flavor for VecFlavor<'_> {
         Ok(())
     }
 
-    fn finalize(self) -> postcard::Result<()> {
+    fn finalize(self) -> Result<(), Infallible> {
         Ok(())
     }
 }
@@ -106,28 +110,30 @@ struct SliceFlavor<'a> {
 
 impl Flavor for SliceFlavor<'_> {
     type Output = usize;
+    type PushError = BufferFull;
+    type FinalizeError = Infallible;
 
     #[inline]
-    fn try_push(&mut self, byte: u8) -> postcard::Result<()> {
-        let slot = self.bytes.get_mut(self.len).ok_or(postcard::Error::SerializeBufferFull)?;
+    fn try_push(&mut self, byte: u8) -> Result<(), BufferFull> {
+        let slot = self.bytes.get_mut(self.len).ok_or(BufferFull)?;
         *slot = byte;
         self.len += 1;
         Ok(())
     }
 
     #[inline]
-    fn try_extend(&mut self, bytes: &[u8]) -> postcard::Result<()> {
+    fn try_extend(&mut self, bytes: &[u8]) -> Result<(), BufferFull> {
         if bytes.len() <= MAX_BYTEWISE_COPY_LEN {
             return bytes.iter().try_for_each(|byte| self.try_push(*byte));
         }
         let end = self.len + bytes.len();
-        let slot = self.bytes.get_mut(self.len..end).ok_or(postcard::Error::SerializeBufferFull)?;
+        let slot = self.bytes.get_mut(self.len..end).ok_or(BufferFull)?;
         slot.copy_from_slice(bytes);
         self.len = end;
         Ok(())
     }
 
-    fn finalize(self) -> postcard::Result<usize> {
+    fn finalize(self) -> Result<usize, Infallible> {
         Ok(self.len)
     }
 }
@@ -155,8 +161,14 @@ pub fn decode_borrowed<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Result<T, Dec
             .trim_end_matches(['>', ')', ']'])
             .to_owned()
     };
-    let (value, rest) = postcard::take_from_bytes(bytes)
-        .map_err(|error| DecodeError::Malformed { what: what(), reason: error.to_string() })?;
+    let (value, rest) = postcard::take_from_bytes(bytes).map_err(|error| {
+        // Postcard's own messages are only the names of its variants, such as "Pop".
+        let reason = match error {
+            DeserializerError::Decode(postcard::DecodeError::Pop(_)) => "the data ends too early",
+            _ => "a field has an impossible value",
+        };
+        DecodeError::Malformed { what: what(), reason: reason.to_owned() }
+    })?;
     if rest.is_empty() {
         Ok(value)
     } else {
@@ -194,11 +206,18 @@ mod tests {
     }
 
     #[test]
+    fn malformed_bytes_are_explained_in_words() {
+        let message = |bytes| decode::<bool>(bytes).unwrap_err().to_string();
+        assert_eq!(message(&[]), "invalid bool: the data ends too early");
+        assert_eq!(message(&[2]), "invalid bool: a field has an impossible value");
+    }
+
+    #[test]
     fn all_encoders_produce_same_bytes_as_postcard() {
         let strings = ["", "a word", "a longer word", &"a long word ".repeat(20)];
         for string in strings {
             let value = (7_u8, u64::MAX, Some(string), vec![1_u32, 300, 70_000]);
-            let expected = postcard::to_allocvec(&value).expect("encoding failed");
+            let expected = postcard::to_vec(&value).expect("encoding failed");
             assert_eq!(encode(&value), expected);
             let mut reused = vec![9; 500];
             encode_into(&value, &mut reused);

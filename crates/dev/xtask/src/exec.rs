@@ -201,7 +201,7 @@ pub(crate) fn run(command: &mut Command) -> Result<Vec<u8>> {
 
 /// Returns a command that runs Node.
 pub(crate) fn node() -> Result<Command> {
-    let node = find_program("node").context("Node is not on PATH: install Node 20")?;
+    let node = find_program("node").context("Node is not on PATH: install Node 26")?;
     Ok(command(node))
 }
 

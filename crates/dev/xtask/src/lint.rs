@@ -11,7 +11,7 @@ use crate::tools::{self, TYPESCRIPT};
 use crate::{go, lab};
 
 /// Go verifies this module against its checksum database.
-const ACTIONLINT: &str = "github.com/rhysd/actionlint/cmd/actionlint@v1.7.7";
+const ACTIONLINT: &str = "github.com/rhysd/actionlint/cmd/actionlint@v1.7.12";
 
 /// Options of `lint`.
 #[derive(Debug, Args)]

@@ -35,14 +35,14 @@ impl Runner {
             .stdin(Stdio::piped())
             .stdout(Stdio::piped())
             .spawn()
-            .context("cannot start `node`: install Node 20 or later")?;
+            .context("cannot start `node`: install Node 26 or later")?;
         let (Some(mut stdin), Some(mut output)) = (process.stdin.take(), process.stdout.take())
         else {
             bail!("cannot connect to Node's stdin or stdout");
         };
         let (sender, responses) = channel();
         send_request(&mut stdin, &limit_memory(&bytes))
-            .context("Node exited before it read the program: install Node 20 or later")?;
+            .context("Node exited before it read the program: install Node 26 or later")?;
         thread::spawn(move || {
             while let Some(response) = read_response(&mut output) {
                 if sender.send(response).is_err() {

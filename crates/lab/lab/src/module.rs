@@ -1,6 +1,6 @@
 //! Limits the memory of a WebAssembly module.
 
-use postcard::{take_from_bytes, to_allocvec};
+use postcard::{take_from_bytes, to_vec};
 
 /// Memory limit per run, in bytes. Correct solutions need 10 to 150 MB.
 pub(crate) const MAX_MEMORY: u32 = 512 << 20;
@@ -28,8 +28,8 @@ fn try_limit_memory(module: &[u8]) -> Option<Vec<u8>> {
         let ((id, content), after) = take_from_bytes::<(u8, &[u8])>(rest).ok()?;
         if id == MEMORY_SECTION_ID {
             let ((count, flags, pages), _) = take_from_bytes::<(u8, u8, u32)>(content).ok()?;
-            let limited = to_allocvec(&(count, flags | 1, pages, MAX_MEMORY / PAGE_SIZE)).ok()?;
-            let section = to_allocvec(&(id, limited)).ok()?;
+            let limited = to_vec(&(count, flags | 1, pages, MAX_MEMORY / PAGE_SIZE)).ok()?;
+            let section = to_vec(&(id, limited)).ok()?;
             let before = &module[..module.len() - rest.len()];
             return (count == 1).then(|| [before, &section, after].concat());
         }

@@ -59,7 +59,8 @@ pub fn events(text: &[u8]) -> impl Iterator<Item = Timed<'_>> {
 #[must_use]
 pub fn from_hex(digits: &str) -> Vec<u8> {
     let digit = |digit: u8| char::from(digit).to_digit(16).unwrap_or(0) as u8;
-    digits.as_bytes().chunks_exact(2).map(|pair| digit(pair[0]) << 4 | digit(pair[1])).collect()
+    let (pairs, _) = digits.as_bytes().as_chunks();
+    pairs.iter().map(|&[high, low]| digit(high) << 4 | digit(low)).collect()
 }
 
 /// Computes the FNV-1a hash of `text`, so that commands and names can be compared without being

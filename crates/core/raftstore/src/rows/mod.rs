@@ -215,7 +215,7 @@ pub fn decode(row: &Row) -> Result<Content, Stop> {
 /// Checks the disk format version, which is the first field of the store identity in every version.
 fn check_format_version(row: &Row) -> Result<(), Stop> {
     let (found, _) = postcard::take_from_bytes::<u32>(&row.value.bytes)
-        .map_err(|error| corrupt_row_error(row, &format!("no version: {error}")))?;
+        .map_err(|_| corrupt_row_error(row, "no version"))?;
     if found > DISK_VERSION {
         return Err(Stop::NewerDisk { found, known: DISK_VERSION });
     }

@@ -136,7 +136,7 @@ fn ignores_partial_state_updates() {
     // The log is truncated and immediately restored.
     trace.wait(10);
     trace.update_server(2, ("raft.go:250", "AppendEntries"), |server| {
-        server.log.truncate(0);
+        server.log.clear();
     });
     trace.update_server(2, ("raft.go:251", "AppendEntries"), |server| {
         server.log = vec![1, 1];
