@@ -106,8 +106,9 @@ const STALE_APPEND_TRUNCATES_LOG: Mistake = Mistake {
 const DOUBLE_VOTE: Mistake = Mistake {
     file: RAFT_FILE,
     test: "TestInitialElection3A",
-    // Only about one schedule in ten has two candidates in a term.
-    runs: 16,
+    // Only about one schedule in ten has two candidates in a term, and which ones do depends on
+    // the version of Go. With this many runs, about one version in a thousand has none.
+    runs: 64,
     changes: &[(
         "canVote := rf.votedFor == -1 || rf.votedFor == args.CandidateId",
         "canVote := true",
