@@ -22,7 +22,7 @@ use crate::{
     worker::{Worker, use_worker},
 };
 
-#[function_component]
+#[component]
 pub(crate) fn App() -> Html {
     let view = use_state_eq(View::default);
     let worker = use_memo((), |()| Worker::new(view.setter()));
@@ -56,7 +56,7 @@ struct TopBarProps {
     onlanguage: Callback<Lang>,
 }
 
-#[function_component]
+#[component]
 fn TopBar(props: &TopBarProps) -> Html {
     let t = use_translation();
     let theme = use_state_eq(appearance::initial_theme);
@@ -78,7 +78,7 @@ struct ScreenProps {
     page: Page,
 }
 
-#[function_component]
+#[component]
 fn Screen(props: &ScreenProps) -> Html {
     let worker = use_worker();
     use_report_entry(matches!(props.page, Page::Report(_)), worker.on(Command::Back));

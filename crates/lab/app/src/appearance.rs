@@ -50,7 +50,7 @@ pub(crate) struct ThemeSelectProps {
     pub(crate) onchange: Callback<String>,
 }
 
-#[function_component]
+#[component]
 pub(crate) fn ThemeSelect(props: &ThemeSelectProps) -> Html {
     let t = use_translation();
     let options = vec![
@@ -74,7 +74,7 @@ pub(crate) struct LanguageSelectProps {
     pub(crate) onchange: Callback<Lang>,
 }
 
-#[function_component]
+#[component]
 pub(crate) fn LanguageSelect(props: &LanguageSelectProps) -> Html {
     let t = use_translation();
     let choice = |lang: Lang| Choice { value: lang.tag().into(), label: lang.native_name().into() };

@@ -12,7 +12,7 @@ pub(crate) struct WorkerButtonProps {
 }
 
 /// A button that sends a command to the lab worker.
-#[function_component]
+#[component]
 pub(crate) fn WorkerButton(props: &WorkerButtonProps) -> Html {
     let t = use_translation();
     let worker = use_worker();
@@ -32,7 +32,7 @@ pub(crate) struct ParagraphProps {
 }
 
 /// A paragraph with `code` spans. It renders nothing if the text is missing or empty.
-#[function_component]
+#[component]
 pub(crate) fn Paragraph(props: &ParagraphProps) -> Html {
     let t = use_translation();
     let text = props.text.as_ref().map(|text| t.format_arg(text)).unwrap_or_default();
@@ -49,7 +49,7 @@ pub(crate) struct RemarkLineProps {
 }
 
 /// A sentence, followed by a line of the program's output.
-#[function_component]
+#[component]
 pub(crate) fn RemarkLine(props: &RemarkLineProps) -> Html {
     let t = use_translation();
     html! {
@@ -70,7 +70,7 @@ pub(crate) struct NoteProps {
     pub(crate) children: Html,
 }
 
-#[function_component]
+#[component]
 pub(crate) fn Note(props: &NoteProps) -> Html {
     html! {
         <p class="lab__note" role="status">
@@ -85,7 +85,7 @@ pub(crate) struct BusyProps {
     pub(crate) text: AttrValue,
 }
 
-#[function_component]
+#[component]
 pub(crate) fn Busy(props: &BusyProps) -> Html {
     html! {
         <p class="lab__busy" role="status">{ &props.text }<progress aria-hidden="true" /></p>
@@ -101,7 +101,7 @@ pub(crate) struct FinderLinkProps {
 }
 
 /// Opens the playground's *My test fails* in another tab, so that the search continues in this one.
-#[function_component]
+#[component]
 pub(crate) fn FinderLink(props: &FinderLinkProps) -> Html {
     html! {
         <a class="button button--small" data-testid="lab-checklist" target="_blank"

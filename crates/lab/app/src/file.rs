@@ -12,7 +12,7 @@ pub(crate) struct ProgramButtonProps {
     pub(crate) label: AttrValue,
 }
 
-#[function_component]
+#[component]
 pub(crate) fn ProgramButton(props: &ProgramButtonProps) -> Html {
     let worker = use_worker();
     let onchoose = Callback::from(move |file| worker.open(&file));
@@ -20,7 +20,7 @@ pub(crate) fn ProgramButton(props: &ProgramButtonProps) -> Html {
 }
 
 /// The progress of opening a file, or why it was rejected.
-#[function_component]
+#[component]
 pub(crate) fn ProgramStatus() -> Html {
     let t = use_translation();
     let status = use_context::<Option<FileStatus>>().flatten();

@@ -9,7 +9,7 @@ pub(crate) struct SourceExcerptProps {
     pub(crate) quote: Quote,
 }
 
-#[function_component]
+#[component]
 pub(crate) fn SourceExcerpt(props: &SourceExcerptProps) -> Html {
     let t = use_translation();
     let Quote { location, label, lines } = &props.quote;

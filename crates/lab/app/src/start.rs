@@ -55,7 +55,7 @@ const BUILD_ERRORS: [BuildError; 4] = [
     },
 ];
 
-#[function_component]
+#[component]
 pub(crate) fn StartPage() -> Html {
     let t = use_translation();
     html! {
@@ -77,7 +77,7 @@ pub(crate) fn StartPage() -> Html {
 }
 
 /// Replaces the setup steps once the student has completed them.
-#[function_component]
+#[component]
 pub(crate) fn FirstBuild() -> Html {
     let t = use_translation();
     html! {
@@ -92,7 +92,7 @@ pub(crate) fn FirstBuild() -> Html {
     }
 }
 
-#[function_component]
+#[component]
 fn SetupSteps() -> Html {
     let t = use_translation();
     let worker = use_worker();
@@ -127,7 +127,7 @@ fn SetupSteps() -> Html {
 }
 
 /// Opens a build without a connection to the kit.
-#[function_component]
+#[component]
 fn ManualOpen() -> Html {
     let t = use_translation();
     html! {
@@ -141,7 +141,7 @@ fn ManualOpen() -> Html {
     }
 }
 
-#[function_component]
+#[component]
 fn BuildErrors() -> Html {
     let t = use_translation();
     let is_windows =
@@ -167,7 +167,7 @@ fn BuildErrors() -> Html {
     }
 }
 
-#[function_component]
+#[component]
 fn Example() -> Html {
     let t = use_translation();
     let worker = use_worker();

@@ -33,7 +33,7 @@ use crate::{
 };
 
 /// The page, connected to its workers.
-#[function_component]
+#[component]
 pub fn App() -> Html {
     let shared = use_memo((), |()| SharedModel::new(runtime::initial_model()));
     let onmessage = use_memo((), |()| Runtime::spawn(SharedModel::clone(&shared)));
@@ -51,7 +51,7 @@ pub struct RootProps {
 }
 
 /// Provides the model, the dispatcher and the translations. It starts no worker.
-#[function_component]
+#[component]
 pub fn Root(props: &RootProps) -> Html {
     html! {
         <ContextProvider<SharedModel> context={props.shared.clone()}>
@@ -76,7 +76,7 @@ struct TranslationProviderProps {
     children: Html,
 }
 
-#[function_component]
+#[component]
 fn TranslationProvider(props: &TranslationProviderProps) -> Html {
     let lang = use_selector(|model: &Page| model.appearance.lang);
     let translator = use_memo(*lang, |lang| translator(*lang));
@@ -87,7 +87,7 @@ fn TranslationProvider(props: &TranslationProviderProps) -> Html {
     }
 }
 
-#[function_component]
+#[component]
 fn Router() -> Html {
     let route = *use_selector(Route::of);
     let is_blocked = *use_selector(BlockingScreen::is_shown);
@@ -121,7 +121,7 @@ fn Router() -> Html {
 }
 
 /// The dialogs, menus, notices and shortcuts that all pages with a cluster share.
-#[function_component]
+#[component]
 fn Overlays() -> Html {
     use_shortcuts();
     use_dropped_files();
@@ -145,7 +145,7 @@ fn Overlays() -> Html {
 }
 
 /// A component of its own, because the hook renders it often.
-#[function_component]
+#[component]
 fn FocusRecovery() -> Html {
     use_focus_recovery();
     Html::default()

@@ -20,7 +20,7 @@ pub struct AnnouncementProps {
 /// A live region around visible content speaks too much: screen readers repeat nested elements,
 /// and Chromium repeats everything when a dialog closes. So this one has plain text, and only
 /// briefly.
-#[function_component]
+#[component]
 pub fn Announcement(AnnouncementProps { text }: &AnnouncementProps) -> Html {
     let spoken = use_state_eq(String::new);
     let setter = spoken.setter();

@@ -13,7 +13,7 @@ pub struct ArrowKeyGroupProps {
 
 /// Gives all buttons among its children a single tab stop. The arrow keys, Home and End move the
 /// focus between them.
-#[function_component]
+#[component]
 pub fn ArrowKeyGroup(props: &ArrowKeyGroupProps) -> Html {
     let group = use_node_ref();
     use_effect({

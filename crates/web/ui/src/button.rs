@@ -77,7 +77,7 @@ pub struct ButtonProps {
     pub children: Html,
 }
 
-#[function_component]
+#[component]
 pub fn Button(props: &ButtonProps) -> Html {
     let node = use_node_ref();
     let shows_reason = use_state_eq(|| false);
@@ -155,7 +155,7 @@ pub struct IconButtonProps {
 }
 
 /// A square button that shows only an icon.
-#[function_component]
+#[component]
 pub fn IconButton(props: &IconButtonProps) -> Html {
     html! {
         <Button icon={props.icon.clone()} label={props.label.clone()} title={props.label.clone()}

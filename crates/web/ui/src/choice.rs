@@ -30,7 +30,7 @@ pub struct ChoiceProps {
 }
 
 /// A drop-down list.
-#[function_component]
+#[component]
 pub fn Select(props: &ChoiceProps) -> Html {
     let node = use_node_ref();
     let trigger = use_force_update();
@@ -63,7 +63,7 @@ pub fn Select(props: &ChoiceProps) -> Html {
 }
 
 /// A row of buttons, for a few short options.
-#[function_component]
+#[component]
 pub fn Segmented(props: &ChoiceProps) -> Html {
     let node = use_node_ref();
     let chosen = props.options.iter().position(|option| option.value == props.value);

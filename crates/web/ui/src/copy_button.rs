@@ -26,7 +26,7 @@ struct Attempt {
 }
 
 /// Its label shows whether copying worked. Browsers refuse it on plain HTTP and in some frames.
-#[function_component]
+#[component]
 pub fn CopyButton(props: &CopyButtonProps) -> Html {
     let t = use_translation();
     let attempt = use_state(|| None);

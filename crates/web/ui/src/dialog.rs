@@ -26,7 +26,7 @@ pub struct DialogProps {
 }
 
 /// A dialog that is open for as long as it is mounted. The child with `autofocus` gets the focus.
-#[function_component]
+#[component]
 pub fn Dialog(props: &DialogProps) -> Html {
     let t = use_translation();
     let modal = use_modal(&props.onclose);

@@ -34,7 +34,7 @@ pub struct FileButtonProps {
 }
 
 /// A button that opens the browser's file picker.
-#[function_component]
+#[component]
 pub fn FileButton(props: &FileButtonProps) -> Html {
     let onchoose = props.onchoose.clone();
     let onchange = Callback::from(move |event: Event| {

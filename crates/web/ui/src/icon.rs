@@ -5,7 +5,7 @@ use yew::prelude::*;
 const SPRITE: &str = include_str!("../../../../www/icons.svg");
 
 /// Defines the icons. A document needs it exactly once.
-#[function_component]
+#[component]
 pub fn IconSprite() -> Html {
     Html::from_html_unchecked(SPRITE.into())
 }
@@ -21,7 +21,7 @@ pub struct IconProps {
 }
 
 /// A decorative icon. Screen readers skip it.
-#[function_component]
+#[component]
 pub fn Icon(props: &IconProps) -> Html {
     html! {
         <svg class={classes!("icon", props.class.clone())} data-testid={&props.test_id}

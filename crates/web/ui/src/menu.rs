@@ -40,7 +40,7 @@ pub struct MenuProps {
 /// A menu that is open for as long as it is mounted. On a phone, it is a bottom sheet.
 ///
 /// It is a `<dialog>`, because the ARIA role `menu` allows neither fields nor collapsible groups.
-#[function_component]
+#[component]
 pub fn Menu(props: &MenuProps) -> Html {
     let modal = use_modal(&props.onclose);
     let is_placed = props.at.is_some() || find_anchor(props.anchor.as_deref()).is_some();
@@ -103,7 +103,7 @@ pub struct MenuItemProps {
     pub children: Html,
 }
 
-#[function_component]
+#[component]
 pub fn MenuItem(props: &MenuItemProps) -> Html {
     let is_enabled = props.disabled_reason.is_none();
     html! {
@@ -143,7 +143,7 @@ pub struct MenuGroupProps {
 }
 
 /// A collapsed group of rarely used items.
-#[function_component]
+#[component]
 pub fn MenuGroup(props: &MenuGroupProps) -> Html {
     html! {
         <details class={classes!("menu__group", props.class.clone())} data-testid={&props.test_id}>
@@ -159,7 +159,7 @@ pub fn MenuGroup(props: &MenuGroupProps) -> Html {
     }
 }
 
-#[function_component]
+#[component]
 pub fn MenuSeparator() -> Html {
     html! { <hr /> }
 }

@@ -8,7 +8,7 @@ pub struct RichTextProps {
 }
 
 /// Inline text in which backticks delimit code.
-#[function_component]
+#[component]
 pub fn RichText(props: &RichTextProps) -> Html {
     props
         .text
@@ -26,7 +26,7 @@ pub fn RichText(props: &RichTextProps) -> Html {
 }
 
 /// Like [`RichText`], with a paragraph for each block between blank lines.
-#[function_component]
+#[component]
 pub fn Paragraphs(props: &RichTextProps) -> Html {
     props
         .text

@@ -36,7 +36,7 @@ pub struct ShowMoreProps {
 }
 
 /// A button that raises the limit, unless the whole list is shown.
-#[function_component]
+#[component]
 pub fn ShowMore(ShowMoreProps { limit, total }: &ShowMoreProps) -> Html {
     let t = use_translation();
     let onclick = {

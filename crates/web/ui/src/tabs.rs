@@ -28,7 +28,7 @@ pub struct TabsProps {
 }
 
 /// A row of tabs. It is one tab stop, and the arrow keys select a neighbor.
-#[function_component]
+#[component]
 pub fn Tabs(props: &TabsProps) -> Html {
     let node = use_node_ref();
     let selected = props.tabs.iter().position(|tab| Some(&tab.id) == props.selected.as_ref());

@@ -16,7 +16,7 @@ pub struct TooltipProps {
 }
 
 /// Shows its children above everything else, including dialogs, for as long as it is mounted.
-#[function_component]
+#[component]
 pub fn Tooltip(props: &TooltipProps) -> Html {
     let node = use_node_ref();
     use_effect_with((node.clone(), props.anchor.clone()), |(node, anchor)| {

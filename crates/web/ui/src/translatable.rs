@@ -14,7 +14,7 @@ pub struct TranslatableProps {
 /// A translator replaces text nodes, which Yew then cannot update. This component therefore
 /// replaces all of its elements instead, and all other text must be inside `translate="no"`. That
 /// attribute cannot be on an ancestor, because some translators skip its whole subtree.
-#[function_component]
+#[component]
 pub fn Translatable(props: &TranslatableProps) -> Html {
     let t = use_translation();
     html! {

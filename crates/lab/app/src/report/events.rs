@@ -15,7 +15,7 @@ pub(super) struct EventListProps {
     pub(super) onselect: Callback<usize>,
 }
 
-#[function_component]
+#[component]
 pub(super) fn EventList(props: &EventListProps) -> Html {
     let t = use_translation();
     let rows = props.events.iter().enumerate().map(|(index, event)| {

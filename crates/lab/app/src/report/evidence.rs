@@ -12,7 +12,7 @@ pub(super) struct StepEvidenceProps {
     pub(super) facts: Vec<Fact>,
 }
 
-#[function_component]
+#[component]
 pub(super) fn StepEvidence(props: &StepEvidenceProps) -> Html {
     let t = use_translation();
     html! {
@@ -35,7 +35,7 @@ pub(super) struct ValuesProps {
     pub(super) spans: Vec<Span>,
 }
 
-#[function_component]
+#[component]
 pub(super) fn Values(props: &ValuesProps) -> Html {
     let t = use_translation();
     let values = props.spans.iter().map(|span| match span {

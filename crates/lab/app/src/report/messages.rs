@@ -20,7 +20,7 @@ pub(super) struct MessageTableProps {
     pub(super) messages: Messages,
 }
 
-#[function_component]
+#[component]
 pub(super) fn MessageTable(MessageTableProps { messages }: &MessageTableProps) -> Html {
     let t = use_translation();
     html! {
@@ -59,7 +59,7 @@ struct RowProps {
     row: MessageRow,
 }
 
-#[function_component]
+#[component]
 fn Row(RowProps { row }: &RowProps) -> Html {
     let t = use_translation();
     html! {

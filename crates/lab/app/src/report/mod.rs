@@ -32,7 +32,7 @@ pub(crate) struct ReportPageProps {
     pub(crate) report: Report,
 }
 
-#[function_component]
+#[component]
 pub(crate) fn ReportPage(ReportPageProps { report }: &ReportPageProps) -> Html {
     let t = use_translation();
     let worker = use_worker();
@@ -80,7 +80,7 @@ struct ReportBodyProps {
     label: AttrValue,
 }
 
-#[function_component]
+#[component]
 fn ReportBody(ReportBodyProps { findings, label }: &ReportBodyProps) -> Html {
     let t = use_translation();
     let selected = use_state_eq(|| findings.initial_event);

@@ -20,7 +20,7 @@ pub(super) struct StoryPanelProps {
 }
 
 /// The steps of a generated run.
-#[function_component]
+#[component]
 pub(super) fn StoryPanel(StoryPanelProps { story, label, now_us }: &StoryPanelProps) -> Html {
     let t = use_translation();
     let lines: String = story.text.iter().map(|line| t.format_arg(line) + "\n").collect();
@@ -41,7 +41,7 @@ pub(super) struct EventContextProps {
 }
 
 /// The faults before an event, and what the student's program printed around it.
-#[function_component]
+#[component]
 pub(super) fn EventContext(EventContextProps { event, shows_faults }: &EventContextProps) -> Html {
     let t = use_translation();
     html! {
@@ -73,7 +73,7 @@ struct TimedListProps {
     now_us: u64,
 }
 
-#[function_component]
+#[component]
 fn TimedList(props: &TimedListProps) -> Html {
     let t = use_translation();
     html! {
@@ -87,7 +87,7 @@ fn TimedList(props: &TimedListProps) -> Html {
     }
 }
 
-#[function_component]
+#[component]
 pub(super) fn SaveButton() -> Html {
     let t = use_translation();
     let worker = use_worker();

@@ -22,7 +22,7 @@ pub(super) struct ServerTablesProps {
     pub(super) groups: Vec<GroupTable>,
 }
 
-#[function_component]
+#[component]
 pub(super) fn ServerTables(props: &ServerTablesProps) -> Html {
     let t = use_translation();
     html! {
@@ -58,7 +58,7 @@ struct RowProps {
     row: ServerRow,
 }
 
-#[function_component]
+#[component]
 fn Row(RowProps { row }: &RowProps) -> Html {
     let t = use_translation();
     let unknown = t.t(key!("servers-unknown"));

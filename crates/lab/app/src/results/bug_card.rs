@@ -17,7 +17,7 @@ pub(super) struct BugCardProps {
     pub(super) is_first: bool,
 }
 
-#[function_component]
+#[component]
 pub(super) fn BugCard(props: &BugCardProps) -> Html {
     let t = use_translation();
     let worker = use_worker();
@@ -75,7 +75,7 @@ struct FailingTestProps {
 }
 
 /// A test that shows the bug, and its failure message.
-#[function_component]
+#[component]
 fn FailingTest(props: &FailingTestProps) -> Html {
     let t = use_translation();
     let BugTest { name, summary, reason } = &props.test;

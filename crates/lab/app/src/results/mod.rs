@@ -25,7 +25,7 @@ pub(crate) struct TestResultsProps {
     pub(crate) tests: Tests,
 }
 
-#[function_component]
+#[component]
 pub(crate) fn TestResults(props: &TestResultsProps) -> Html {
     let t = use_translation();
     let tests = &props.tests;
@@ -98,7 +98,7 @@ struct TestSelectionProps {
 }
 
 /// Chooses which tests to run.
-#[function_component]
+#[component]
 fn TestSelection(props: &TestSelectionProps) -> Html {
     let t = use_translation();
     let worker = use_worker();
@@ -132,7 +132,7 @@ struct EarlierBugsProps {
 }
 
 /// What has become of the bugs of the student's previous build.
-#[function_component]
+#[component]
 fn EarlierBugs(props: &EarlierBugsProps) -> Html {
     let t = use_translation();
     html! {
@@ -157,7 +157,7 @@ struct TestPartProps {
 }
 
 /// The tests of one part of the lab. On a phone, a part without failures starts collapsed.
-#[function_component]
+#[component]
 fn TestPart(props: &TestPartProps) -> Html {
     let t = use_translation();
     let is_phone = use_is_phone();

@@ -23,7 +23,7 @@ pub(super) struct ClusterAreaProps {
     pub(super) children: Html,
 }
 
-#[function_component]
+#[component]
 pub(super) fn ClusterArea(props: &ClusterAreaProps) -> Html {
     let is_lesson = *use_selector(shows_lesson);
     html! {

@@ -16,7 +16,7 @@ use crate::{
     hooks::{use_is_phone, use_selector},
 };
 
-#[function_component]
+#[component]
 pub fn LessonPage() -> Html {
     let is_phone = use_is_phone();
     let is_challenge = *use_selector(shows_challenge);

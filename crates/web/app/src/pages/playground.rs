@@ -9,7 +9,7 @@ use crate::{
     hooks::use_translation,
 };
 
-#[function_component]
+#[component]
 pub fn PlaygroundPage() -> Html {
     let t = use_translation();
     html! {

@@ -11,7 +11,7 @@ use yew::prelude::*;
 use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 /// The switch for the bug of the displayed demo, or its quiz. Renders nothing for any other run.
-#[function_component]
+#[component]
 pub fn BugControls() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -42,7 +42,7 @@ struct GuessesProps {
 }
 
 /// A wrong guess shows the symptom that the guessed bug would have had.
-#[function_component]
+#[component]
 fn Guesses(GuessesProps { quiz }: &GuessesProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -73,7 +73,7 @@ fn Guesses(GuessesProps { quiz }: &GuessesProps) -> Html {
 }
 
 /// Reopens *My test fails*, if the user has been looking at the causes of a symptom.
-#[function_component]
+#[component]
 pub fn BackToCauses() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -31,7 +31,7 @@ struct Injection {
 }
 
 /// A list of the bugs that can be injected, with the symptom and the demo of the chosen one.
-#[function_component]
+#[component]
 pub fn BugSelect(props: &BugSelectProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -14,7 +14,7 @@ pub struct WatchItFailProps {
 }
 
 /// Opens the demo of a bug. Most bugs do no harm until a particular fault exposes them.
-#[function_component]
+#[component]
 pub fn WatchItFail(WatchItFailProps { bug }: &WatchItFailProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -22,7 +22,7 @@ pub(super) struct OfferButtonProps {
     pub(super) offer: Offer,
 }
 
-#[function_component]
+#[component]
 pub(super) fn OfferButton(OfferButtonProps { offer }: &OfferButtonProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

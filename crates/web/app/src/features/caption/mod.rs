@@ -19,7 +19,7 @@ pub struct CaptionProps {
 
 /// Has a fixed height, so that it never resizes the stage. Text that does not fit unfolds over the
 /// stage on demand.
-#[function_component]
+#[component]
 pub fn Caption(&CaptionProps { compact }: &CaptionProps) -> Html {
     let t = use_translation();
     let caption = use_selector(caption::Caption::narrate);

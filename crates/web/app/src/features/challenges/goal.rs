@@ -9,7 +9,7 @@ use yew::prelude::*;
 use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 /// The outcome of a challenge, and the button that submits it.
-#[function_component]
+#[component]
 pub fn Goal() -> Html {
     let t = use_translation();
     let outcome =
@@ -33,7 +33,7 @@ pub fn Goal() -> Html {
     }
 }
 
-#[function_component]
+#[component]
 pub(super) fn Submit() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -46,7 +46,7 @@ pub(super) fn Submit() -> Html {
 }
 
 /// Takes back the last move of a challenge.
-#[function_component]
+#[component]
 pub fn UndoButton() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -30,7 +30,7 @@ struct ViewProps {
     view: Rc<ChallengeView>,
 }
 
-#[function_component]
+#[component]
 pub fn ChallengePanel() -> Html {
     let t = use_translation();
     let view = use_selector(|page| ChallengeView::new(page).map(Rc::new));
@@ -82,7 +82,7 @@ pub fn ChallengePanel() -> Html {
 }
 
 /// The conditions of the goal, with a mark on those that hold.
-#[function_component]
+#[component]
 fn Milestones(ViewProps { view }: &ViewProps) -> Html {
     let t = use_translation();
     let milestones = view.milestones.iter().map(|milestone| {
@@ -112,7 +112,7 @@ fn Milestones(ViewProps { view }: &ViewProps) -> Html {
     }
 }
 
-#[function_component]
+#[component]
 fn Footer(ViewProps { view }: &ViewProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

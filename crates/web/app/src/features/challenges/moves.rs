@@ -9,7 +9,7 @@ use yew::prelude::*;
 use super::ViewProps;
 use crate::hooks::{use_dispatch, use_reveal, use_selector, use_translation};
 
-#[function_component]
+#[component]
 pub(super) fn Hints(ViewProps { view }: &ViewProps) -> Html {
     let t = use_translation();
     let count = view.hints.len();
@@ -34,7 +34,7 @@ pub(super) fn Hints(ViewProps { view }: &ViewProps) -> Html {
 }
 
 /// Election timers are too slow to expire in a challenge, so the user picks the store instead.
-#[function_component]
+#[component]
 pub(super) fn Elections(ViewProps { view }: &ViewProps) -> Html {
     let t = use_translation();
     html! {
@@ -55,7 +55,7 @@ struct CandidateProps {
     store: StoreId,
 }
 
-#[function_component]
+#[component]
 fn Candidate(&CandidateProps { store }: &CandidateProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

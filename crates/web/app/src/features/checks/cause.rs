@@ -20,7 +20,7 @@ pub(super) struct CauseProps {
 }
 
 /// An item of an `<ol class="causes">`.
-#[function_component]
+#[component]
 pub(super) fn Cause(props: &CauseProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

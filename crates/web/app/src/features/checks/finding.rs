@@ -20,7 +20,7 @@ pub(super) struct FindingProps {
     pub(super) children: Html,
 }
 
-#[function_component]
+#[component]
 pub(super) fn Finding(props: &FindingProps) -> Html {
     let is_violation = props.severity == Severity::Violation;
     let class = classes!("finding", is_violation.then_some("finding--violation"));
@@ -45,7 +45,7 @@ pub(super) struct RuleProps {
 }
 
 /// What should have held. Without its label, it would read as a statement about this run.
-#[function_component]
+#[component]
 pub(super) fn Rule(RuleProps { name }: &RuleProps) -> Html {
     let t = use_translation();
     html! {
@@ -62,7 +62,7 @@ pub(super) struct FieldsProps {
     pub(super) fields: Vec<Field>,
 }
 
-#[function_component]
+#[component]
 pub(super) fn Fields(props: &FieldsProps) -> Html {
     let t = use_translation();
     let rows = props.fields.iter().map(|field| {

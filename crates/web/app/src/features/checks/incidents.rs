@@ -14,7 +14,7 @@ pub(super) struct IncidentsProps {
     pub(super) incidents: Vec<IncidentView>,
 }
 
-#[function_component]
+#[component]
 pub(super) fn Incidents(IncidentsProps { incidents }: &IncidentsProps) -> Html {
     let t = use_translation();
     let has_violation = incidents.iter().any(|incident| incident.is_violation);

@@ -14,7 +14,7 @@ use crate::{
 };
 
 /// Lists the violations, then the damage that the user asked for, then what has been checked.
-#[function_component]
+#[component]
 pub fn ChecksPanel() -> Html {
     let t = use_translation();
     let report = use_selector(Report::new);
@@ -47,7 +47,7 @@ pub fn ChecksPanel() -> Html {
 }
 
 /// What has been checked. The counts change with every frame, unlike the rest of the tab.
-#[function_component]
+#[component]
 fn Totals() -> Html {
     let t = use_translation();
     let coverage = use_selector(Coverage::new);

@@ -10,7 +10,7 @@ use yew::prelude::*;
 use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 /// Opens the *Checks* tab.
-#[function_component]
+#[component]
 pub fn CheckStatus() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -16,7 +16,7 @@ use super::cause::Cause;
 use super::finding::{Fields, Finding, Rule};
 use crate::hooks::{use_dispatch, use_selector, use_translation};
 
-#[function_component]
+#[component]
 pub(super) fn Violation() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -69,7 +69,7 @@ struct StepsProps {
     test_id: AttrValue,
 }
 
-#[function_component]
+#[component]
 fn Steps(props: &StepsProps) -> Html {
     let t = use_translation();
     let steps = props.steps.iter().map(|step| {

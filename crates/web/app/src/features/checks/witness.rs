@@ -16,7 +16,7 @@ pub(super) struct WitnessProps {
 }
 
 /// The operation whose result cannot be explained, after a valid order of the others.
-#[function_component]
+#[component]
 pub(super) fn Witness(WitnessProps { witness }: &WitnessProps) -> Html {
     let t = use_translation();
     let (severity, kind, name, subtitle) = if witness.is_requested {

@@ -15,7 +15,7 @@ use yew::prelude::*;
 
 use crate::hooks::{use_dispatch, use_selector, use_translation};
 
-#[function_component]
+#[component]
 pub(super) fn Form() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -83,7 +83,7 @@ fn use_requested_focus() -> NodeRef {
     form
 }
 
-#[function_component]
+#[component]
 fn MoreCommands() -> Html {
     html! {
         <div class="client__more">
@@ -113,7 +113,7 @@ struct FieldProps {
     test_id: &'static str,
 }
 
-#[function_component]
+#[component]
 fn TextInput(&FieldProps { field, test_id }: &FieldProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -144,7 +144,7 @@ fn TextInput(&FieldProps { field, test_id }: &FieldProps) -> Html {
     }
 }
 
-#[function_component]
+#[component]
 fn OptionSelect(&FieldProps { field, test_id }: &FieldProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -175,7 +175,7 @@ struct SendButtonProps {
     variant: Variant,
 }
 
-#[function_component]
+#[component]
 fn SendButton(&SendButtonProps { kind, name, variant }: &SendButtonProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

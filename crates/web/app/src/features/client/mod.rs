@@ -9,7 +9,7 @@ use yew::prelude::*;
 pub use self::workload::ClientDialogs;
 use self::{form::Form, results::Results, workload::WorkloadStatus};
 
-#[function_component]
+#[component]
 pub fn Client() -> Html {
     html! {
         <div class="client" data-testid="client">

@@ -13,7 +13,7 @@ use crate::{
     hooks::{use_selector, use_translation},
 };
 
-#[function_component]
+#[component]
 pub(super) fn Results() -> Html {
     let t = use_translation();
     let operations = use_selector(OperationView::list);
@@ -39,7 +39,7 @@ struct OperationProps {
     operation: OperationView,
 }
 
-#[function_component]
+#[component]
 fn Operation(OperationProps { operation }: &OperationProps) -> Html {
     let t = use_translation();
     let is_expanded = use_state(|| false);

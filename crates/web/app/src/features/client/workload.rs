@@ -24,7 +24,7 @@ const PARAMETER_LABELS: [Key; 5] = [
     key!("workload-clients"),
 ];
 
-#[function_component]
+#[component]
 pub fn ClientDialogs() -> Html {
     let is_open = use_selector(|page| page.overlay == Some(Overlay::Workload));
     html! {
@@ -34,7 +34,7 @@ pub fn ClientDialogs() -> Html {
     }
 }
 
-#[function_component]
+#[component]
 fn WorkloadDialog() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -72,7 +72,7 @@ struct ParameterProps {
     index: usize,
 }
 
-#[function_component]
+#[component]
 fn Parameter(&ParameterProps { index }: &ParameterProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -94,7 +94,7 @@ fn Parameter(&ParameterProps { index }: &ParameterProps) -> Html {
 }
 
 /// What the running workload achieves.
-#[function_component]
+#[component]
 pub(super) fn WorkloadStatus() -> Html {
     let t = use_translation();
     let statistics = use_selector(workload_statistics);

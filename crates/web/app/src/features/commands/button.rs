@@ -21,7 +21,7 @@ pub struct CommandButtonProps {
     pub class: Classes,
 }
 
-#[function_component]
+#[component]
 pub fn CommandButton(props: &CommandButtonProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

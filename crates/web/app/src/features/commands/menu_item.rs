@@ -18,7 +18,7 @@ pub struct CommandMenuItemProps {
     pub store: Option<StoreId>,
 }
 
-#[function_component]
+#[component]
 pub fn CommandMenuItem(props: &CommandMenuItemProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -14,7 +14,7 @@ use crate::{
 };
 
 /// The table, what it means, and the client that changes it.
-#[function_component]
+#[component]
 pub fn DataTab() -> Html {
     html! {
         <>
@@ -33,7 +33,7 @@ pub struct PinnedDataProps {
 }
 
 /// The table alone, while the *Data* tab is not open. It appears with the first write.
-#[function_component]
+#[component]
 pub fn PinnedData(&PinnedDataProps { is_optional }: &PinnedDataProps) -> Html {
     let is_shown = *use_selector(|page| page.cluster().frame.is_some_and(has_data));
     let class = classes!("data-pinned", is_optional.then_some("data-pinned--optional"));
@@ -45,7 +45,7 @@ pub fn PinnedData(&PinnedDataProps { is_optional }: &PinnedDataProps) -> Html {
 }
 
 /// The table below a heading like that of the logs, for a place where no tab names it.
-#[function_component]
+#[component]
 pub fn TitledData() -> Html {
     let t = use_translation();
     let difference = use_selector(|page| DataView::new(page.cluster().frame?)?.difference());
@@ -64,7 +64,7 @@ pub fn TitledData() -> Html {
     }
 }
 
-#[function_component]
+#[component]
 fn Explanation() -> Html {
     let t = use_translation();
     let notes = use_selector(|page| {

@@ -13,7 +13,7 @@ use crate::{
 };
 
 /// The pairs of one replica. A tap opens the table.
-#[function_component]
+#[component]
 pub fn DataStrip() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

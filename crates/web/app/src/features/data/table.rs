@@ -23,7 +23,7 @@ use crate::{
 const MAX_TALL_ROWS: usize = 5;
 
 /// The data of the displayed region. Renders nothing if the run does not report its data.
-#[function_component]
+#[component]
 pub fn DataTable() -> Html {
     let t = use_translation();
     let view = use_selector(|page| DataView::new(page.cluster().frame?).map(Rc::new));
@@ -67,7 +67,7 @@ struct HeadProps {
 }
 
 /// The keys and, if they belong to several regions, a colored bar over those of each.
-#[function_component]
+#[component]
 fn Head(HeadProps { view }: &HeadProps) -> Html {
     let t = use_translation();
     let has_neighbors = view.neighbors().next().is_some();
@@ -133,7 +133,7 @@ struct RegionHeadingProps {
     is_shown: bool,
 }
 
-#[function_component]
+#[component]
 fn RegionHeading(
     &RegionHeadingProps { region, color, keys, is_shown }: &RegionHeadingProps,
 ) -> Html {
@@ -155,7 +155,7 @@ struct StoreRowProps {
     row: Row,
 }
 
-#[function_component]
+#[component]
 fn StoreRow(StoreRowProps { view, row }: &StoreRowProps) -> Html {
     let t = use_translation();
     let class = classes!(
@@ -228,7 +228,7 @@ struct ValueProps {
     is_other: bool,
 }
 
-#[function_component]
+#[component]
 fn Value(ValueProps { cell, is_other }: &ValueProps) -> Html {
     let t = use_translation();
     let class = classes!(

@@ -13,7 +13,7 @@ pub(super) struct FigureCaptionsProps {
 
 /// The caption of the current stage. The others are invisible and share its place, so that the
 /// figure keeps its height and no caption is clipped.
-#[function_component]
+#[component]
 pub(super) fn FigureCaptions(FigureCaptionsProps { view }: &FigureCaptionsProps) -> Html {
     let t = use_translation();
     let current = view.captions.get(view.current);

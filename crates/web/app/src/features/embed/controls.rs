@@ -25,7 +25,7 @@ pub(super) struct FigureControlsProps {
 }
 
 /// The row below a figure. It always has the play button, because a figure may start paused.
-#[function_component]
+#[component]
 pub(super) fn FigureControls(
     &FigureControlsProps { has_steps, has_speed }: &FigureControlsProps,
 ) -> Html {

@@ -31,7 +31,7 @@ use crate::{
 /// The stage, the logs, a caption and a few controls. The URL opts in to anything else.
 ///
 /// `www/embed.frame.js` measures the elements of this page to compute its preferred height.
-#[function_component]
+#[component]
 pub fn FigurePage() -> Html {
     let t = use_translation();
     let figure = use_selector(Figure::new);
@@ -100,7 +100,7 @@ struct FooterProps {
 }
 
 /// The caption and the controls. They stay visible in a frame that is too low for the figure.
-#[function_component]
+#[component]
 fn Footer(FooterProps { figure }: &FooterProps) -> Html {
     let view = use_selector(|page| CaptionsView::new(page).map(Rc::new));
     let class = classes!("figure__footer", figure.is_quiet().then_some("figure__footer--quiet"));

@@ -8,7 +8,7 @@ use yew::prelude::*;
 
 use crate::hooks::{use_dispatch, use_selector, use_translation};
 
-#[function_component]
+#[component]
 pub(super) fn Filters() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -20,7 +20,7 @@ use crate::{
     hooks::{use_dispatch, use_selector, use_translation},
 };
 
-#[function_component]
+#[component]
 pub fn EventsTab() -> Html {
     let t = use_translation();
     let limit = use_list_limit();
@@ -52,7 +52,7 @@ struct LineProps {
     event: EventView,
 }
 
-#[function_component]
+#[component]
 fn Line(LineProps { event }: &LineProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -24,7 +24,7 @@ pub(super) struct CauseItemProps {
     pub(super) has_alternatives: bool,
 }
 
-#[function_component]
+#[component]
 pub(super) fn CauseItem(
     CauseItemProps { cause, position, has_alternatives }: &CauseItemProps,
 ) -> Html {
@@ -75,7 +75,7 @@ struct CauseProps {
     cause: Rc<Cause>,
 }
 
-#[function_component]
+#[component]
 fn Fix(CauseProps { cause }: &CauseProps) -> Html {
     let is_embed = *use_selector(|page| page.session.setup.embed);
     html! {
@@ -90,7 +90,7 @@ fn Fix(CauseProps { cause }: &CauseProps) -> Html {
 }
 
 /// Opens a demo, or the course test, scenario or lesson that shows the cause.
-#[function_component]
+#[component]
 fn DemoButtons(CauseProps { cause }: &CauseProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

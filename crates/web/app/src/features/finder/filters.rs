@@ -15,7 +15,7 @@ pub(super) struct AnswerProps {
     pub(super) answer: Rc<Answer>,
 }
 
-#[function_component]
+#[component]
 pub(super) fn Filters(AnswerProps { answer }: &AnswerProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -65,7 +65,7 @@ pub(super) fn Filters(AnswerProps { answer }: &AnswerProps) -> Html {
 }
 
 /// Says whether a known error message matched, and what to do next.
-#[function_component]
+#[component]
 pub(super) fn MatchStatus(AnswerProps { answer }: &AnswerProps) -> Html {
     let t = use_translation();
     let next = match (answer.course, answer.outcome) {

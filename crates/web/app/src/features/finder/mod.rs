@@ -17,13 +17,13 @@ use self::{
 use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 /// The dialog, while it is open.
-#[function_component]
+#[component]
 pub fn FinderDialog() -> Html {
     let is_open = *use_selector(|page| page.overlay == Some(Overlay::Finder));
     html! { if is_open { <Finder /> } }
 }
 
-#[function_component]
+#[component]
 fn Finder() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -66,7 +66,7 @@ fn Finder() -> Html {
 }
 
 /// Links to *Run your own Raft*. An embed is too small for that page, so it opens a new tab.
-#[function_component]
+#[component]
 fn LabLink() -> Html {
     let t = use_translation();
     let url = use_selector(|page| AttrValue::from(page.session.address.lab_url()));

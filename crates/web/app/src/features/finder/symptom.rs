@@ -18,7 +18,7 @@ pub(super) struct SymptomsProps {
     pub(super) have_error_line: bool,
 }
 
-#[function_component]
+#[component]
 pub(super) fn Symptoms(props: &SymptomsProps) -> Html {
     let t = use_translation();
     let expanded = *use_selector(|page| page.finder.symptom);
@@ -54,7 +54,7 @@ struct SymptomItemProps {
     is_expanded: bool,
 }
 
-#[function_component]
+#[component]
 fn SymptomItem(SymptomItemProps { symptom, position, is_expanded }: &SymptomItemProps) -> Html {
     let dispatch = use_dispatch();
     let line = symptom.line.iter().map(|piece| {
@@ -92,7 +92,7 @@ struct ChecklistProps {
     symptom: Found,
 }
 
-#[function_component]
+#[component]
 fn Checklist(ChecklistProps { symptom }: &ChecklistProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

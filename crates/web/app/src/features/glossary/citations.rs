@@ -11,7 +11,7 @@ pub struct CitationsProps {
 
 /// A list of citations. The links open a new tab, because leaving the page would end its run, and
 /// most sites refuse to load in an embed's frame.
-#[function_component]
+#[component]
 pub fn Citations(props: &CitationsProps) -> Html {
     citations::spans(&props.text)
         .into_iter()

@@ -20,7 +20,7 @@ pub struct TermProps {
 }
 
 /// A term of the glossary. It is not a tab stop: the search has the same explanations.
-#[function_component]
+#[component]
 pub fn Term(props: &TermProps) -> Html {
     let t = use_translation();
     html! {

@@ -17,7 +17,7 @@ const DELAY_MS: u32 = 350;
 const TOOLTIP_ID: &str = "glossary-tooltip";
 
 /// The explanation of the element under the pointer or with the focus, if it has one.
-#[function_component]
+#[component]
 pub fn GlossaryTooltip() -> Html {
     let anchor = use_state_eq(|| None::<Element>);
     let timer = use_mut_ref(|| None::<Timeout>);
@@ -70,7 +70,7 @@ struct TooltipProps {
     onclose: Callback<()>,
 }
 
-#[function_component]
+#[component]
 fn Tooltip(TooltipProps { anchor, onclose }: &TooltipProps) -> Html {
     let t = use_translation();
     let explanation = use_selector({

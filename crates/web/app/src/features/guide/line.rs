@@ -11,7 +11,7 @@ use yew::prelude::*;
 
 use crate::hooks::{use_dispatch, use_selector, use_translation};
 
-#[function_component]
+#[component]
 pub fn GuideLine() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -16,7 +16,7 @@ pub use self::line::GuideLine;
 use self::step::GuideStep;
 use crate::hooks::{use_dispatch, use_reveal, use_selector, use_translation};
 
-#[function_component]
+#[component]
 pub fn Guide() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

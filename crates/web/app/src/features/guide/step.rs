@@ -14,7 +14,7 @@ pub(super) struct GuideStepProps {
     pub(super) is_current: bool,
 }
 
-#[function_component]
+#[component]
 pub(super) fn GuideStep(GuideStepProps { view, number, is_current }: &GuideStepProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -10,7 +10,7 @@ pub struct ChangedRowsProps {
     pub rows: Vec<ChangedRow>,
 }
 
-#[function_component]
+#[component]
 pub fn ChangedRows(ChangedRowsProps { rows }: &ChangedRowsProps) -> Html {
     let t = use_translation();
     html! {

@@ -18,12 +18,12 @@ use crate::{
     hooks::{use_selector, use_translation},
 };
 
-#[function_component]
+#[component]
 pub fn DiskTab() -> Html {
     html! { <Inspector tab={Tab::Disk}><Disk /></Inspector> }
 }
 
-#[function_component]
+#[component]
 fn Disk() -> Html {
     let t = use_translation();
     let limit = use_list_limit();
@@ -98,7 +98,7 @@ struct ChangesProps {
 }
 
 /// The rows that have changed since the user's latest action.
-#[function_component]
+#[component]
 fn Changes(ChangesProps { changes }: &ChangesProps) -> Html {
     let t = use_translation();
     html! {
@@ -116,7 +116,7 @@ struct RowProps {
     row: DiskRow,
 }
 
-#[function_component]
+#[component]
 fn Row(RowProps { row }: &RowProps) -> Html {
     html! {
         <tr class={row.change.map(change_class)} data-testid="row" data-table={row.table}
@@ -137,7 +137,7 @@ struct StateProps {
     state: SavedState,
 }
 
-#[function_component]
+#[component]
 fn State(StateProps { state }: &StateProps) -> Html {
     html! {
         <>

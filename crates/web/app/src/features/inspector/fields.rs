@@ -10,7 +10,7 @@ pub(super) struct FieldsProps {
     pub fields: Vec<Field>,
 }
 
-#[function_component]
+#[component]
 pub(super) fn Fields(FieldsProps { fields }: &FieldsProps) -> Html {
     html! {
         <dl class="fields">
@@ -26,7 +26,7 @@ struct FieldItemProps {
     field: Field,
 }
 
-#[function_component]
+#[component]
 fn FieldItem(FieldItemProps { field }: &FieldItemProps) -> Html {
     let t = use_translation();
     let text = t.format_arg(&field.text);

@@ -18,7 +18,7 @@ pub(super) struct InspectorProps {
 
 /// Names the selected store and says where it runs, above the content of a tab. The model polls
 /// the store only while this component is mounted.
-#[function_component]
+#[component]
 pub(super) fn Inspector(props: &InspectorProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

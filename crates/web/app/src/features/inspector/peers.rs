@@ -10,7 +10,7 @@ pub(super) struct PeersProps {
     pub peers: PeerList,
 }
 
-#[function_component]
+#[component]
 pub(super) fn Peers(PeersProps { peers }: &PeersProps) -> Html {
     let t = use_translation();
     let test_id = match peers.kind {

@@ -18,7 +18,7 @@ const REGION_COLUMNS: [Key; 5] = [
 ];
 
 /// The store's replicas. A click on one shows its region.
-#[function_component]
+#[component]
 pub(super) fn RegionList() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

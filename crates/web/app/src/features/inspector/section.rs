@@ -13,7 +13,7 @@ pub(super) struct CollapsibleProps {
     pub children: Html,
 }
 
-#[function_component]
+#[component]
 pub(super) fn Collapsible(props: &CollapsibleProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -37,7 +37,7 @@ pub(super) fn Collapsible(props: &CollapsibleProps) -> Html {
 }
 
 /// Says why a section has nothing to show.
-#[function_component]
+#[component]
 pub(super) fn Unavailable() -> Html {
     let t = use_translation();
     let reason = use_selector(unavailable_reason);

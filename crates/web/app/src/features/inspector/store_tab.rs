@@ -15,7 +15,7 @@ use super::{
 };
 use crate::hooks::{use_selector, use_translation};
 
-#[function_component]
+#[component]
 pub fn StoreTab() -> Html {
     html! {
         <Inspector tab={Tab::Store}>
@@ -29,7 +29,7 @@ pub fn StoreTab() -> Html {
     }
 }
 
-#[function_component]
+#[component]
 fn Summary() -> Html {
     let summary = use_selector(StoreSummary::new);
     let Some(summary) = &*summary else {
@@ -45,13 +45,13 @@ fn Summary() -> Html {
     }
 }
 
-#[function_component]
+#[component]
 fn RaftDetails() -> Html {
     let groups = use_selector(inspector::raft_details);
     html! { <FieldGroups groups={(*groups).clone()} /> }
 }
 
-#[function_component]
+#[component]
 fn ProcessDetails() -> Html {
     let groups = use_selector(inspector::process_details);
     html! { <FieldGroups groups={(*groups).clone()} /> }
@@ -62,7 +62,7 @@ struct FieldGroupsProps {
     groups: Vec<FieldGroup>,
 }
 
-#[function_component]
+#[component]
 fn FieldGroups(FieldGroupsProps { groups }: &FieldGroupsProps) -> Html {
     let t = use_translation();
     html! {

@@ -12,7 +12,7 @@ pub(super) struct SectionProps {
 }
 
 /// A heading above a list of [`Entry`]s.
-#[function_component]
+#[component]
 pub(super) fn Section(props: &SectionProps) -> Html {
     html! {
         <section class="catalog">
@@ -45,7 +45,7 @@ pub(super) struct EntryProps {
     pub(super) test_id: Option<AttrValue>,
 }
 
-#[function_component]
+#[component]
 pub(super) fn Entry(props: &EntryProps) -> Html {
     let dispatch = use_dispatch();
     let content = html! {

@@ -6,7 +6,7 @@ use yew::prelude::*;
 use crate::{features::operations::Toolbar, hooks::use_selector};
 
 /// The toolbar, on request or at the last step of a lesson. A challenge always needs it.
-#[function_component]
+#[component]
 pub fn LessonControls() -> Html {
     let is_shown = *use_selector(|page| page.lessons.shows_controls || shows_challenge(page));
     html! {

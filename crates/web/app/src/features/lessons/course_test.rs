@@ -16,7 +16,7 @@ use crate::{
     hooks::{use_dispatch, use_reveal, use_selector, use_translation},
 };
 
-#[function_component]
+#[component]
 pub(super) fn CourseTestPanel() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -66,7 +66,7 @@ struct StepItemProps {
     is_current: bool,
 }
 
-#[function_component]
+#[component]
 fn StepItem(StepItemProps { step, number, is_current }: &StepItemProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -96,7 +96,7 @@ struct FailureMessageProps {
 }
 
 /// If the message starts with a quoted value, every occurrence of that value is highlighted.
-#[function_component]
+#[component]
 fn FailureMessage(FailureMessageProps { message }: &FailureMessageProps) -> Html {
     let quoted = message.strip_prefix('"').and_then(|rest| rest.split_once('"'));
     html! {

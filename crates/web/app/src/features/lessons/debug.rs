@@ -12,7 +12,7 @@ use yew::prelude::*;
 use super::catalog::{Entry, Opens, Section};
 use crate::hooks::{use_dispatch, use_selector, use_translation};
 
-#[function_component]
+#[component]
 pub(super) fn DebugMyLab() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -33,7 +33,7 @@ pub(super) fn DebugMyLab() -> Html {
     }
 }
 
-#[function_component]
+#[component]
 fn CourseTests() -> Html {
     let t = use_translation();
     let tests = use_selector(|page| page.course.all.clone());
@@ -61,7 +61,7 @@ fn CourseTests() -> Html {
     }
 }
 
-#[function_component]
+#[component]
 fn BugDemos() -> Html {
     let t = use_translation();
     let chapters = injected_bugs::CHAPTERS.iter().map(|(heading, bugs)| {

@@ -25,7 +25,7 @@ const CHALLENGES_TAB: &str = "challenges";
 const INSTRUCTORS_TAB: &str = "instructors";
 const PANEL_ID: &str = "lessons-panel";
 
-#[function_component]
+#[component]
 pub(super) fn Learn() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -72,7 +72,7 @@ struct IndexProps {
     index: Index,
 }
 
-#[function_component]
+#[component]
 fn Lessons(IndexProps { index }: &IndexProps) -> Html {
     let t = use_translation();
     let address = use_selector(|page| page.session.address.clone());
@@ -117,7 +117,7 @@ fn Lessons(IndexProps { index }: &IndexProps) -> Html {
     }
 }
 
-#[function_component]
+#[component]
 fn Challenges(IndexProps { index }: &IndexProps) -> Html {
     let t = use_translation();
     let address = use_selector(|page| page.session.address.clone());
@@ -133,7 +133,7 @@ fn Challenges(IndexProps { index }: &IndexProps) -> Html {
     }
 }
 
-#[function_component]
+#[component]
 fn InstructorLinks() -> Html {
     let t = use_translation();
     let link = |key: Key, detail: Key, href: &'static str| {
@@ -161,7 +161,7 @@ fn InstructorLinks() -> Html {
     }
 }
 
-#[function_component]
+#[component]
 fn Figures() -> Html {
     let t = use_translation();
     let open = |id: &str| Opens::Msg(PlayerMsg::Open(OtherRun::BuiltIn(id.to_owned())).into());

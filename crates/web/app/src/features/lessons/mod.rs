@@ -23,7 +23,7 @@ use self::{debug::DebugMyLab, learn::Learn};
 use crate::hooks::use_selector;
 
 /// *Learn* or *Debug my lab*, while one of them is open.
-#[function_component]
+#[component]
 pub fn LessonDialogs() -> Html {
     match *use_selector(|page| page.overlay.clone()) {
         Some(Overlay::Learn) => html! { <Learn /> },

@@ -20,7 +20,7 @@ pub struct PageLinkProps {
 }
 
 /// A link that opens without a reload if it can, so that the user's cluster stays as it is.
-#[function_component]
+#[component]
 pub fn PageLink(props: &PageLinkProps) -> Html {
     let dispatch = use_dispatch();
     let url = props.url.clone();

@@ -21,7 +21,7 @@ use crate::{
 };
 
 /// The open lesson or course test.
-#[function_component]
+#[component]
 pub fn LessonPanel() -> Html {
     let t = use_translation();
     let is_course_test =
@@ -59,7 +59,7 @@ struct HeaderProps {
     children: Html,
 }
 
-#[function_component]
+#[component]
 fn Header(props: &HeaderProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -86,7 +86,7 @@ pub(super) struct StepProps {
     pub(super) view: Rc<LessonView>,
 }
 
-#[function_component]
+#[component]
 fn Step(StepProps { view }: &StepProps) -> Html {
     let t = use_translation();
     let is_preparing = view.state == StepState::Preparing;
@@ -163,7 +163,7 @@ fn spoken_step(t: &Translator, view: &LessonView) -> String {
 }
 
 /// An exercise and further reading.
-#[function_component]
+#[component]
 fn Ending(StepProps { view }: &StepProps) -> Html {
     let t = use_translation();
     html! {
@@ -184,7 +184,7 @@ fn Ending(StepProps { view }: &StepProps) -> Html {
 }
 
 /// *Back*, the step counter and *Next*.
-#[function_component]
+#[component]
 fn Navigation(StepProps { view }: &StepProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

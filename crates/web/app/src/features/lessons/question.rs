@@ -10,7 +10,7 @@ use super::panel::StepProps;
 use crate::hooks::{Translator, use_dispatch, use_translation};
 
 /// The possible answers. Nothing here says which one is right, because the experiment does.
-#[function_component]
+#[component]
 pub(super) fn Question(StepProps { view }: &StepProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -34,7 +34,7 @@ pub(super) struct PredictionProps {
 }
 
 /// The reader's answer to an earlier question, beside what the cluster has done.
-#[function_component]
+#[component]
 pub(super) fn Prediction(PredictionProps { answer }: &PredictionProps) -> Html {
     let t = use_translation();
     html! {
@@ -71,7 +71,7 @@ struct MarkProps {
     is_correct: bool,
 }
 
-#[function_component]
+#[component]
 fn Mark(props: &MarkProps) -> Html {
     let t = use_translation();
     html! {

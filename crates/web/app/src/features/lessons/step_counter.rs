@@ -12,7 +12,7 @@ use crate::hooks::{use_dispatch, use_translation};
 const BUTTON_ID: &str = "lesson-steps";
 
 /// This is not a `<select>`, because Orca leaves the focused control for one whose value changes.
-#[function_component]
+#[component]
 pub(super) fn StepCounter(StepProps { view }: &StepProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -13,7 +13,7 @@ use super::panel::StepProps;
 use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 /// One button for each task, of which the next one is highlighted.
-#[function_component]
+#[component]
 pub(super) fn Tasks(StepProps { view }: &StepProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -53,7 +53,7 @@ pub(super) fn Tasks(StepProps { view }: &StepProps) -> Html {
 }
 
 /// Replaces the tasks after the reader has done something else.
-#[function_component]
+#[component]
 pub(super) fn OffScript(StepProps { view }: &StepProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

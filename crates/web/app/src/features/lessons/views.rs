@@ -16,7 +16,7 @@ use crate::{
 };
 
 /// The tables that the step's text refers to. Wide windows also have room for the logs.
-#[function_component]
+#[component]
 pub fn StepViews() -> Html {
     let t = use_translation();
     let is_phone = use_is_phone();
@@ -57,7 +57,7 @@ pub fn StepViews() -> Html {
     }
 }
 
-#[function_component]
+#[component]
 fn Requests() -> Html {
     let t = use_translation();
     let rows = use_selector(RequestRow::latest);

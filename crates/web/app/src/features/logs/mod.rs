@@ -24,7 +24,7 @@ pub struct LogsProps {
 }
 
 /// The logs of the displayed region.
-#[function_component]
+#[component]
 pub fn Logs(&LogsProps { compact, heading }: &LogsProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -20,7 +20,7 @@ pub(super) struct RowProps {
     pub onopen: Callback<EntryId>,
 }
 
-#[function_component]
+#[component]
 pub(super) fn Row(props: &RowProps) -> Html {
     let t = use_translation();
     let RowProps { row, columns, .. } = props;
@@ -93,7 +93,7 @@ struct OverwrittenRowProps {
 }
 
 /// The entries that a store has lost, each below the entry that replaced it.
-#[function_component]
+#[component]
 fn OverwrittenRow(OverwrittenRowProps { row, columns }: &OverwrittenRowProps) -> Html {
     let t = use_translation();
     let cell = |index| {
@@ -125,7 +125,7 @@ struct LogPrefixProps {
 }
 
 /// The entries that the log no longer has. The stylesheet shows the text that fits.
-#[function_component]
+#[component]
 fn LogPrefix(LogPrefixProps { row }: &LogPrefixProps) -> Html {
     let t = use_translation();
     let text = row.prefix_text();
@@ -170,7 +170,7 @@ struct EntryProps {
     onopen: Callback<EntryId>,
 }
 
-#[function_component]
+#[component]
 fn Entry(props: &EntryProps) -> Html {
     let t = use_translation();
     let EntryProps { entry, .. } = props;

@@ -41,7 +41,7 @@ pub struct LogsTableProps {
     pub children: Html,
 }
 
-#[function_component]
+#[component]
 pub fn LogsTable(props: &LogsTableProps) -> Html {
     let t = use_translation();
     let LogsTableProps { logs, shows_progress, .. } = props;
@@ -168,7 +168,7 @@ struct HeadProps {
     space: Space,
 }
 
-#[function_component]
+#[component]
 fn Head(HeadProps { logs, columns, space }: &HeadProps) -> Html {
     let t = use_translation();
     let is_waiting = columns.indexes().any(|index| logs.missing_majority(index).is_some());
@@ -212,7 +212,7 @@ struct PagerProps {
 
 /// Buttons for the entries that do not fit. They are no tab stops, because the arrow keys reach
 /// every entry.
-#[function_component]
+#[component]
 fn Pager(PagerProps { columns, onscroll }: &PagerProps) -> Html {
     let t = use_translation();
     let columns = *columns;

@@ -14,7 +14,7 @@ use crate::{
 };
 
 /// Renders nothing while the map would add nothing to the ring.
-#[function_component]
+#[component]
 pub fn StageSwitch() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -37,7 +37,7 @@ pub fn StageSwitch() -> Html {
 }
 
 /// Takes the place of the region bar, whose regions are the map's column headers.
-#[function_component]
+#[component]
 pub fn MapBar() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -78,7 +78,7 @@ struct PolicyButtonProps {
     policy: SchedulerPolicy,
 }
 
-#[function_component]
+#[component]
 fn PolicyButton(PolicyButtonProps { policy }: &PolicyButtonProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -20,7 +20,7 @@ pub(super) struct ReplicaCellProps {
 }
 
 /// Has no listeners, because there can be hundreds of cells. The grid handles their events.
-#[function_component]
+#[component]
 pub(super) fn ReplicaCell(props: &ReplicaCellProps) -> Html {
     let ReplicaCellProps { store, cell, .. } = props;
     let t = use_translation();
@@ -65,7 +65,7 @@ struct ContentsProps {
     detail: CellDetail,
 }
 
-#[function_component]
+#[component]
 fn Contents(ContentsProps { replica, detail }: &ContentsProps) -> Html {
     let t = use_translation();
     let has_words = *detail == CellDetail::Keys;

@@ -25,7 +25,7 @@ pub(super) struct MapLegendProps {
 }
 
 /// Names the regions without a quorum, and explains the marks in cells that have no room for words.
-#[function_component]
+#[component]
 pub(super) fn MapLegend(props: &MapLegendProps) -> Html {
     let MapLegendProps { detail, regions, roles, without_quorum, can_move } = props;
     let t = use_translation();

@@ -42,7 +42,7 @@ pub struct RegionMapProps {
 }
 
 /// Draws the displayed frame at the size of the parent element.
-#[function_component]
+#[component]
 pub fn RegionMap(RegionMapProps { onaction }: &RegionMapProps) -> Html {
     let t = use_translation();
     let viewport = use_node_ref();

@@ -19,7 +19,7 @@ pub struct PlacementMenuProps {
 }
 
 /// Adds a replica on a store, or moves one there.
-#[function_component]
+#[component]
 pub fn PlacementMenu(&PlacementMenuProps { region, store }: &PlacementMenuProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -27,7 +27,7 @@ pub(super) struct HeaderRowProps {
     pub tab_stop: Option<RegionId>,
 }
 
-#[function_component]
+#[component]
 pub(super) fn HeaderRow(HeaderRowProps { columns, tab_stop }: &HeaderRowProps) -> Html {
     let t = use_translation();
     html! {
@@ -47,7 +47,7 @@ struct RegionHeaderProps {
     is_tab_stop: bool,
 }
 
-#[function_component]
+#[component]
 fn RegionHeader(RegionHeaderProps { column, is_tab_stop }: &RegionHeaderProps) -> Html {
     let t = use_translation();
     let range = t.translate(&column.range);
@@ -97,7 +97,7 @@ pub(super) struct StoreRowProps {
     pub tab_stop: Option<GridPosition>,
 }
 
-#[function_component]
+#[component]
 pub(super) fn StoreRow(props: &StoreRowProps) -> Html {
     let StoreRowProps { row, tab_stop, .. } = props;
     let t = use_translation();

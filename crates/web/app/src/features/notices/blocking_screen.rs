@@ -30,7 +30,7 @@ impl Remedy {
     }
 }
 
-#[function_component]
+#[component]
 pub fn BlockingScreen() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

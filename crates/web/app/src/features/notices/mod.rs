@@ -32,7 +32,7 @@ use crate::hooks::{use_dispatch, use_selector, use_translation};
 pub use self::{blocking_screen::BlockingScreen, waits::DownloadWarning};
 
 /// The stack of open notices and warnings.
-#[function_component]
+#[component]
 pub fn Notices() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

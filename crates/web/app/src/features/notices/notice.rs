@@ -19,7 +19,7 @@ pub(super) struct NoticeProps {
     pub(super) children: Html,
 }
 
-#[function_component]
+#[component]
 pub(super) fn Notice(props: &NoticeProps) -> Html {
     let t = use_translation();
     html! {

@@ -39,7 +39,7 @@ pub struct DownloadWarningProps {
 }
 
 /// A download has failed or stalled.
-#[function_component]
+#[component]
 pub fn DownloadWarning(props: &DownloadWarningProps) -> Html {
     let t = use_translation();
     let reload = use_reload();
@@ -77,7 +77,7 @@ pub fn DownloadWarning(props: &DownloadWarningProps) -> Html {
 }
 
 /// Appears if it stays mounted for longer than opening a cluster should take.
-#[function_component]
+#[component]
 pub(super) fn SlowStorageWarning() -> Html {
     let t = use_translation();
     let is_shown = use_state(|| false);
@@ -98,7 +98,7 @@ pub(super) fn SlowStorageWarning() -> Html {
 }
 
 /// The way out if another tab blocks this cluster's storage. An embed has only its one cluster.
-#[function_component]
+#[component]
 pub(super) fn OpenAnotherCluster() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

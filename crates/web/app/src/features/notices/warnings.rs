@@ -33,7 +33,7 @@ pub(super) fn use_dismissal<T: Clone + PartialEq + 'static>(
 }
 
 /// The browser's storage is full or unavailable.
-#[function_component]
+#[component]
 pub(super) fn StorageWarning() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -91,7 +91,7 @@ struct DeleteButtonsProps {
 }
 
 /// Offers to delete other clusters, with a confirmation.
-#[function_component]
+#[component]
 fn DeleteButtons(props: &DeleteButtonsProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -118,7 +118,7 @@ fn DeleteButtons(props: &DeleteButtonsProps) -> Html {
 }
 
 /// The settings prevent the election of a leader.
-#[function_component]
+#[component]
 pub(super) fn ElectionWarning() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -145,7 +145,7 @@ pub(super) fn ElectionWarning() -> Html {
 }
 
 /// The URL asks for other settings, or for a new cluster, but the cluster already exists.
-#[function_component]
+#[component]
 pub(super) fn SettingsWarning() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -15,7 +15,7 @@ pub(super) struct ConfirmDialogProps {
     pub(super) command: Command,
 }
 
-#[function_component]
+#[component]
 pub(super) fn ConfirmDialog(&ConfirmDialogProps { command }: &ConfirmDialogProps) -> Html {
     let t = use_translation();
     let label = use_selector(move |page| command.view(page).label);
@@ -29,7 +29,7 @@ pub(super) fn ConfirmDialog(&ConfirmDialogProps { command }: &ConfirmDialogProps
     html! { <Prompt {title} text={t.translate(&prompt)} {variant} msg={Msg::Confirm(command)} /> }
 }
 
-#[function_component]
+#[component]
 pub(super) fn DiscardCopyDialog() -> Html {
     let t = use_translation();
     html! {
@@ -47,7 +47,7 @@ struct PromptProps {
     msg: Msg,
 }
 
-#[function_component]
+#[component]
 fn Prompt(PromptProps { title, text, variant, msg }: &PromptProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

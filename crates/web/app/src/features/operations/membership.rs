@@ -13,7 +13,7 @@ use crate::{
     hooks::{use_dispatch, use_selector, use_translation},
 };
 
-#[function_component]
+#[component]
 pub(super) fn MembershipMenu() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -40,7 +40,7 @@ struct MemberItemProps {
     member: Member,
 }
 
-#[function_component]
+#[component]
 fn MemberItem(&MemberItemProps { member }: &MemberItemProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

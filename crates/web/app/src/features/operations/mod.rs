@@ -16,7 +16,7 @@ use self::{
 use crate::{features::regions::SplitDialog, hooks::use_selector};
 
 /// Renders the open menu or dialog, if it belongs to an operation.
-#[function_component]
+#[component]
 pub fn OperationDialogs() -> Html {
     let overlay = use_selector(|page| page.overlay.clone());
 

@@ -21,7 +21,7 @@ pub(super) struct MoreMenuProps {
     pub(super) overflow: Vec<Operation>,
 }
 
-#[function_component]
+#[component]
 pub(super) fn MoreMenu(MoreMenuProps { overflow }: &MoreMenuProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -71,7 +71,7 @@ impl PartialEq for CommandItemsProps {
 }
 
 /// A menu item for each command.
-#[function_component]
+#[component]
 fn CommandItems(props: &CommandItemsProps) -> Html {
     props
         .commands

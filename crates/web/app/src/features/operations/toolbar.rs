@@ -23,7 +23,7 @@ pub struct ToolbarProps {
 }
 
 /// Operations that do not fit move into the *More* menu.
-#[function_component]
+#[component]
 pub fn Toolbar(props: &ToolbarProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -90,7 +90,7 @@ struct ToolProps {
     operation: Operation,
 }
 
-#[function_component]
+#[component]
 fn Tool(ToolProps { operation }: &ToolProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

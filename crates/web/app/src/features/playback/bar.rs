@@ -20,7 +20,7 @@ use crate::{
 const MIN_WIDE_WIDTH: f64 = 600.0;
 
 /// Play, step, the scrubber and the speed. *Timeline* expands the bar into the space-time diagram.
-#[function_component]
+#[component]
 pub fn PlaybackBar() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -14,7 +14,7 @@ use yew::prelude::*;
 use crate::hooks::{use_selector, use_translation};
 
 /// The displayed virtual time.
-#[function_component]
+#[component]
 pub fn Clock() -> Html {
     let t = use_translation();
     let now_us = *use_selector(|page| page.session.frame().map_or(0, |frame| frame.now.get()));
@@ -33,7 +33,7 @@ pub fn Clock() -> Html {
 }
 
 /// Tells screen readers whether time runs.
-#[function_component]
+#[component]
 pub fn RunStatus() -> Html {
     let t = use_translation();
     let status = *use_selector(playback::RunStatus::new);
@@ -52,7 +52,7 @@ pub fn RunStatus() -> Html {
 }
 
 /// A notice that virtual time runs slower than requested.
-#[function_component]
+#[component]
 pub fn Slowdown() -> Html {
     let t = use_translation();
     let slowdown =

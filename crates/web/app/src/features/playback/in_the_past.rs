@@ -16,7 +16,7 @@ pub(super) struct InThePastProps {
     pub(super) actions: Vec<Action>,
 }
 
-#[function_component]
+#[component]
 pub(super) fn InThePast(InThePastProps { actions }: &InThePastProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

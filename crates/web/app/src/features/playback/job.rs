@@ -7,7 +7,7 @@ use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 /// The progress of a replay that the user waits for. The style sheet hides it for a second, so
 /// that short jobs do not flash it.
-#[function_component]
+#[component]
 pub(super) fn JobProgress() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

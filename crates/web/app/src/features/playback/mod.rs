@@ -31,7 +31,7 @@ pub use self::{
 use crate::hooks::use_selector;
 
 /// The question about an action in the past, and the progress of a long replay.
-#[function_component]
+#[component]
 pub fn PlaybackDialogs() -> Html {
     let dialog = match &*use_selector(|page| page.overlay.clone()) {
         Some(Overlay::InThePast(actions)) => html! { <InThePast actions={actions.clone()} /> },

@@ -9,7 +9,7 @@ use yew::prelude::*;
 use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 /// Leads to the report and, outside an embed, to the other figure. Renders nothing for other runs.
-#[function_component]
+#[component]
 pub fn OutageLinks() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -10,7 +10,7 @@ use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 /// Says that the past is displayed. In a sandbox or an embed, it also leads back to the present.
 /// The way back to the user's own cluster is in the top bar.
-#[function_component]
+#[component]
 pub fn PastActions() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

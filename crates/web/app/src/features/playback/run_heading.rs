@@ -12,7 +12,7 @@ use crate::{
 };
 
 /// Says what is displayed instead of the user's cluster.
-#[function_component]
+#[component]
 pub fn RunHeading() -> Html {
     let t = use_translation();
     let heading = use_selector(Heading::new);

@@ -24,7 +24,7 @@ pub(super) struct RunScrubberProps {
 }
 
 /// A slider over the whole run, colored by term.
-#[function_component]
+#[component]
 pub(super) fn RunScrubber(RunScrubberProps { ondrag }: &RunScrubberProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

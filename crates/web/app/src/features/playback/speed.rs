@@ -22,7 +22,7 @@ pub struct SpeedButtonProps {
 }
 
 /// Shows the speed, and opens the menu that changes it.
-#[function_component]
+#[component]
 pub fn SpeedButton(SpeedButtonProps { compact, children }: &SpeedButtonProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -14,7 +14,7 @@ pub struct PlayButtonProps {
     pub labeled: bool,
 }
 
-#[function_component]
+#[component]
 pub fn PlayButton(&PlayButtonProps { labeled }: &PlayButtonProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -35,7 +35,7 @@ pub fn PlayButton(&PlayButtonProps { labeled }: &PlayButtonProps) -> Html {
 }
 
 /// Advances by one event, in the present or in the past.
-#[function_component]
+#[component]
 pub fn StepButton() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

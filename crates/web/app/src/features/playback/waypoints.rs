@@ -7,7 +7,7 @@ use yew::prelude::*;
 
 use crate::hooks::{use_dispatch, use_selector, use_translation};
 
-#[function_component]
+#[component]
 pub fn WaypointButtons() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -21,7 +21,7 @@ use crate::{
 };
 
 /// The whole page while the user presents. A presentation remote steps through events or waypoints.
-#[function_component]
+#[component]
 pub fn PresenterPage() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -20,7 +20,7 @@ use crate::{
 const MAX_SPACED_REGIONS: usize = 12;
 
 /// The row above the stage.
-#[function_component]
+#[component]
 pub fn RegionBar() -> Html {
     let mode = *use_selector(StageMode::shown);
     html! {
@@ -36,7 +36,7 @@ pub fn RegionBar() -> Html {
 }
 
 /// Renders nothing until there is a second region, or the user starts a split.
-#[function_component]
+#[component]
 fn RegionList() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -20,7 +20,7 @@ pub(super) struct RegionSegmentProps {
     pub(super) summary: RegionSummary,
 }
 
-#[function_component]
+#[component]
 pub(super) fn RegionSegment(RegionSegmentProps { summary }: &RegionSegmentProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -15,7 +15,7 @@ use yew::prelude::*;
 use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 /// Suggests a key, so that Enter alone splits the region.
-#[function_component]
+#[component]
 pub fn SplitDialog() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

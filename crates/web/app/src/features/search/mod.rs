@@ -19,13 +19,13 @@ use crate::{
 };
 
 /// The dialog, while it is open.
-#[function_component]
+#[component]
 pub fn SearchDialog() -> Html {
     let is_open = *use_selector(|page| page.overlay == Some(Overlay::Search));
     html! { if is_open { <Search /> } }
 }
 
-#[function_component]
+#[component]
 fn Search() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -23,7 +23,7 @@ pub(super) struct SearchResultProps {
     pub(super) onactivate: Callback<Msg>,
 }
 
-#[function_component]
+#[component]
 pub(super) fn SearchResult(props: &SearchResultProps) -> Html {
     let hit = &props.hit;
     let node = use_node_ref();
@@ -66,7 +66,7 @@ struct HighlightProps {
 }
 
 /// Marks the words of the query in the text.
-#[function_component]
+#[component]
 fn Highlight(HighlightProps { text, query }: &HighlightProps) -> Html {
     let mut parts = Vec::new();
     let mut end = 0;

@@ -11,7 +11,7 @@ pub(super) struct CheckboxProps {
     pub(super) test_id: AttrValue,
 }
 
-#[function_component]
+#[component]
 pub(super) fn Checkbox(props: &CheckboxProps) -> Html {
     html! {
         <label class="settings__checkbox">

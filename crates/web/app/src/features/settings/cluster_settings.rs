@@ -11,7 +11,7 @@ use crate::{
     hooks::{use_dispatch, use_translation},
 };
 
-#[function_component]
+#[component]
 pub(super) fn ClusterSettings() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -11,7 +11,7 @@ use yew::prelude::*;
 use crate::hooks::{use_dispatch, use_selector, use_translation};
 
 /// The settings of the open form.
-#[function_component]
+#[component]
 pub(super) fn SettingGroups() -> Html {
     let t = use_translation();
     let groups = use_selector(GroupView::all);
@@ -38,7 +38,7 @@ struct FieldProps {
     field: FieldView,
 }
 
-#[function_component]
+#[component]
 fn Field(FieldProps { field }: &FieldProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -86,7 +86,7 @@ fn Field(FieldProps { field }: &FieldProps) -> Html {
 }
 
 /// The form's error, or a warning that the settings prevent elections.
-#[function_component]
+#[component]
 pub(super) fn Validation() -> Html {
     let t = use_translation();
     match &*use_selector(|page| {

@@ -19,7 +19,7 @@ use crate::{
     hooks::{use_dispatch, use_selector, use_translation},
 };
 
-#[function_component]
+#[component]
 pub(super) fn SettingsMenu() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -60,7 +60,7 @@ pub(super) fn SettingsMenu() -> Html {
     }
 }
 
-#[function_component]
+#[component]
 fn Appearance() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -19,7 +19,7 @@ use self::{
 use crate::hooks::use_selector;
 
 /// The settings menu or one of its dialogs, while it is open.
-#[function_component]
+#[component]
 pub fn SettingsDialogs() -> Html {
     match *use_selector(|page| page.overlay.clone()) {
         Some(Overlay::SettingsMenu) => html! { <SettingsMenu /> },

@@ -12,7 +12,7 @@ use super::{
 };
 use crate::hooks::{use_dispatch, use_selector, use_translation};
 
-#[function_component]
+#[component]
 pub(super) fn NewCluster() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -67,7 +67,7 @@ fn edit(setting: &str, text: &str) -> SettingsMsg {
     SettingsMsg::EditSetting(setting.to_owned(), text.to_owned())
 }
 
-#[function_component]
+#[component]
 fn Presets() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -90,7 +90,7 @@ fn Presets() -> Html {
     }
 }
 
-#[function_component]
+#[component]
 fn StoreCount() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

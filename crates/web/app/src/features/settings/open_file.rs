@@ -17,7 +17,7 @@ pub struct OpenFileProps {
     pub class: Classes,
 }
 
-#[function_component]
+#[component]
 pub fn OpenFile(props: &OpenFileProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

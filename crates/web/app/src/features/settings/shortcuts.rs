@@ -14,7 +14,7 @@ use crate::{
     hooks::{use_dispatch, use_selector, use_translation},
 };
 
-#[function_component]
+#[component]
 pub(super) fn Shortcuts() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

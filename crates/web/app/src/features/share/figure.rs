@@ -19,7 +19,7 @@ pub(super) struct FigureEditorProps {
     pub form: Rc<FigureForm>,
 }
 
-#[function_component]
+#[component]
 pub(super) fn FigureEditor(FigureEditorProps { form }: &FigureEditorProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -74,7 +74,7 @@ pub(super) struct SnippetsProps {
     pub name: String,
 }
 
-#[function_component]
+#[component]
 pub(super) fn Snippets(SnippetsProps { moment, name }: &SnippetsProps) -> Html {
     let t = use_translation();
     let page_url = links::permanent_url();

@@ -20,13 +20,13 @@ use crate::{
 };
 
 /// The dialog, while it is open.
-#[function_component]
+#[component]
 pub fn ShareDialog() -> Html {
     let is_open = *use_selector(|page| page.overlay == Some(Overlay::Share));
     html! { if is_open { <Share /> } }
 }
 
-#[function_component]
+#[component]
 fn Share() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -83,7 +83,7 @@ struct CopyFieldProps {
     variant: Variant,
 }
 
-#[function_component]
+#[component]
 fn CopyField(props: &CopyFieldProps) -> Html {
     let t = use_translation();
     html! {

@@ -27,7 +27,7 @@ use crate::{
 
 const CONTENT_ID: &str = "side-panel-content";
 
-#[function_component]
+#[component]
 pub fn SidePanel() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -97,7 +97,7 @@ struct TabContentProps {
 }
 
 /// The panel's only scroll area.
-#[function_component]
+#[component]
 fn TabContent(&TabContentProps { tab }: &TabContentProps) -> Html {
     let t = use_translation();
     let compact =

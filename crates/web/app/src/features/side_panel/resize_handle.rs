@@ -22,7 +22,7 @@ pub(super) struct ResizeHandleProps {
     pub onresize: Callback<u32>,
 }
 
-#[function_component]
+#[component]
 pub(super) fn ResizeHandle(ResizeHandleProps { panel, onresize }: &ResizeHandleProps) -> Html {
     let t = use_translation();
     let width = use_element_size(panel).width;

@@ -29,7 +29,7 @@ pub(super) struct ActorsProps {
     pub onaction: Callback<Msg>,
 }
 
-#[function_component]
+#[component]
 pub(super) fn Actors(props: &ActorsProps) -> Html {
     let ActorsProps { layout, client, scheduler, onaction, .. } = props;
     let t = use_translation();

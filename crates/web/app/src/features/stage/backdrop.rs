@@ -15,7 +15,7 @@ pub(super) struct BackdropProps {
     pub annotations: Rc<Annotations>,
 }
 
-#[function_component]
+#[component]
 pub(super) fn Backdrop(props: &BackdropProps) -> Html {
     let BackdropProps { layout, subjects, annotations } = props;
     if subjects.groups.is_empty() {
@@ -57,7 +57,7 @@ pub(super) struct GroupLabelsProps {
 }
 
 /// A label that does not fit remains for screen readers.
-#[function_component]
+#[component]
 pub(super) fn GroupLabels(props: &GroupLabelsProps) -> Html {
     let t = use_translation();
     let groups = props.subjects.groups.iter().zip(&props.annotations.group_labels);

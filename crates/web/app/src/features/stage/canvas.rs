@@ -45,7 +45,7 @@ pub(super) struct MotionCanvasProps {
     pub onaction: Option<Callback<Msg>>,
 }
 
-#[function_component]
+#[component]
 pub(super) fn MotionCanvas(props: &MotionCanvasProps) -> Html {
     let canvas = use_node_ref();
     let t = use_translation();

@@ -18,7 +18,7 @@ pub(super) struct ReplicaChipsProps {
 }
 
 /// Drops the names, and then counts the remaining chips, to fit into `width`.
-#[function_component]
+#[component]
 pub(super) fn ReplicaChips(ReplicaChipsProps { chips, width }: &ReplicaChipsProps) -> Html {
     let fits = |chip_width: f64| chips.len() as f64 * chip_width <= *width;
     let has_names = fits(NAMED_WIDTH);

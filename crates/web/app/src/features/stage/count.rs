@@ -20,7 +20,7 @@ pub(super) struct StoreCountsProps {
 }
 
 /// The counts of the stores that have no label.
-#[function_component]
+#[component]
 pub(super) fn StoreCounts(props: &StoreCountsProps) -> Html {
     let counts = props.stores.iter().filter_map(|store| {
         let count = store.count.clone()?;
@@ -42,7 +42,7 @@ pub(super) struct CountPillProps {
 }
 
 /// Renders nothing during joint consensus, whose panel has both voter sets.
-#[function_component]
+#[component]
 pub(super) fn CountPill(CountPillProps { count }: &CountPillProps) -> Html {
     let t = use_translation();
     if count.outgoing.is_some() {

@@ -7,7 +7,7 @@ use yew::prelude::*;
 use crate::hooks::{use_selector, use_translation};
 
 /// Describes the displayed moment. It is empty until there is one.
-#[function_component]
+#[component]
 pub fn StageDescription() -> Html {
     let t = use_translation();
     let sentences =

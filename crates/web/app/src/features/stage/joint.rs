@@ -20,7 +20,7 @@ pub(super) struct JointPanelProps {
     pub slot: Slot,
 }
 
-#[function_component]
+#[component]
 pub(super) fn JointPanel(props: &JointPanelProps) -> Html {
     let t = use_translation();
     let JointScene { voters, count } = &props.joint;
@@ -63,7 +63,7 @@ struct VoterRowProps {
     is_short: bool,
 }
 
-#[function_component]
+#[component]
 fn VoterRow(props: &VoterRowProps) -> Html {
     let t = use_translation();
     let set = &props.set;

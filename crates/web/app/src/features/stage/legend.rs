@@ -14,7 +14,7 @@ pub(super) struct LegendProps {
 }
 
 /// Explains the election timer, and each mark that needs it once the first one has appeared.
-#[function_component]
+#[component]
 pub(super) fn Legend(props: &LegendProps) -> Html {
     let t = use_translation();
     let seen = use_mut_ref(BTreeSet::new);
@@ -54,7 +54,7 @@ struct LegendSymbolProps {
     glyph: Glyph,
 }
 
-#[function_component]
+#[component]
 fn LegendSymbol(&LegendSymbolProps { glyph }: &LegendSymbolProps) -> Html {
     let modifier = match glyph {
         Glyph::Routine => Some("legend__symbol--routine"),

@@ -53,7 +53,7 @@ pub(super) struct LinkMenuProps {
     pub links: Links,
 }
 
-#[function_component]
+#[component]
 pub(super) fn LinkMenu(&LinkMenuProps { links }: &LinkMenuProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -97,7 +97,7 @@ struct PropertyRowProps {
     property: Property,
 }
 
-#[function_component]
+#[component]
 fn PropertyRow(&PropertyRowProps { links, property }: &PropertyRowProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -19,7 +19,7 @@ pub(super) struct LinkLinesProps {
     pub onaction: Callback<Msg>,
 }
 
-#[function_component]
+#[component]
 pub(super) fn LinkLines(props: &LinkLinesProps) -> Html {
     let LinkLinesProps { layout, subjects, onaction, .. } = props;
     let stores = || layout.places.iter().map(|place| place.store);
@@ -68,7 +68,7 @@ pub(super) struct LinkLabelsProps {
     pub annotations: Rc<Annotations>,
 }
 
-#[function_component]
+#[component]
 pub(super) fn LinkLabels(props: &LinkLabelsProps) -> Html {
     let t = use_translation();
     let links = props.subjects.links.iter().zip(&props.annotations.link_labels);

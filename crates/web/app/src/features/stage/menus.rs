@@ -21,7 +21,7 @@ use crate::{
 };
 
 /// The open menu of a store, a message, a link or the scheduler.
-#[function_component]
+#[component]
 pub fn StageDialogs() -> Html {
     match *use_selector(|page| page.overlay.clone()) {
         Some(Overlay::StoreMenu(store)) => html! { <StoreMenu {store} /> },
@@ -40,7 +40,7 @@ struct StoreProps {
     store: StoreId,
 }
 
-#[function_component]
+#[component]
 fn StoreMenu(&StoreProps { store }: &StoreProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -100,7 +100,7 @@ fn StoreMenu(&StoreProps { store }: &StoreProps) -> Html {
 }
 
 /// Lists the stores to which this store's replica can move.
-#[function_component]
+#[component]
 fn MoveReplica(&StoreProps { store }: &StoreProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -129,7 +129,7 @@ fn MoveReplica(&StoreProps { store }: &StoreProps) -> Html {
     }
 }
 
-#[function_component]
+#[component]
 fn SchedulerMenu() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

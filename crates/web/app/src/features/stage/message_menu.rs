@@ -20,7 +20,7 @@ pub(super) struct MessageMenuProps {
     pub message: MessageKey,
 }
 
-#[function_component]
+#[component]
 pub(super) fn MessageMenu(&MessageMenuProps { message: key }: &MessageMenuProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -78,7 +78,7 @@ pub(super) fn MessageMenu(&MessageMenuProps { message: key }: &MessageMenuProps)
     }
 }
 
-#[function_component]
+#[component]
 fn DelayButtons(&MessageMenuProps { message }: &MessageMenuProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

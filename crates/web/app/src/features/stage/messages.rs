@@ -28,7 +28,7 @@ pub(super) struct RestingMessagesProps {
     pub onaction: Callback<Msg>,
 }
 
-#[function_component]
+#[component]
 pub(super) fn RestingMessages(props: &RestingMessagesProps) -> Html {
     let RestingMessagesProps { layout, annotations, traffic, .. } = props;
     let t = use_translation();

@@ -44,7 +44,7 @@ use crate::{
 };
 
 /// The interactive stage of the displayed run: the ring or the region map.
-#[function_component]
+#[component]
 pub fn Stage() -> Html {
     let dispatch = use_dispatch();
     let onaction = use_callback((), move |msg: Msg, ()| dispatch.send(msg));
@@ -55,7 +55,7 @@ pub fn Stage() -> Html {
 }
 
 /// The stage of the displayed run, without a selection or any controls.
-#[function_component]
+#[component]
 pub fn StagePicture() -> Html {
     match *use_selector(StageMode::shown) {
         StageMode::Ring => html! { <Ring /> },
@@ -69,7 +69,7 @@ struct RingProps {
     onaction: Option<Callback<Msg>>,
 }
 
-#[function_component]
+#[component]
 fn Ring(RingProps { onaction }: &RingProps) -> Html {
     let scene: Rc<Scene> = use_selector(Scene::new);
     let is_interactive = onaction.is_some();

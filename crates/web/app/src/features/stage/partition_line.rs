@@ -29,7 +29,7 @@ pub(super) struct PartitionLineProps {
 }
 
 /// The surface on which the user drags a line between the two sides of a new partition.
-#[function_component]
+#[component]
 pub(super) fn PartitionLine(props: &PartitionLineProps) -> Html {
     let dragged = use_mut_ref(|| None::<Segment>);
     let rerender = use_force_update();

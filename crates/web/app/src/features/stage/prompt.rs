@@ -21,7 +21,7 @@ pub struct ToolPromptProps {
 }
 
 /// Asks for the target of the active tool, and offers a default.
-#[function_component]
+#[component]
 pub fn ToolPrompt(props: &ToolPromptProps) -> Html {
     let ToolPromptProps { prompt, onaction, .. } = props;
     let t = use_translation();

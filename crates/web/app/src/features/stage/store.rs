@@ -60,7 +60,7 @@ pub(super) struct StoresProps {
 }
 
 /// The stores with their labels, and the button for the menu of the selected store.
-#[function_component]
+#[component]
 pub(super) fn Stores(props: &StoresProps) -> Html {
     let StoresProps { layout, stores, selection, onaction, .. } = props;
     let t = use_translation();
@@ -144,7 +144,7 @@ struct StoreButtonProps {
     onaction: Callback<Msg>,
 }
 
-#[function_component]
+#[component]
 fn StoreButton(props: &StoreButtonProps) -> Html {
     let StoreButtonProps { store, tool, onaction, .. } = props;
     let t = use_translation();
@@ -232,7 +232,7 @@ struct StoreShapeProps {
 }
 
 /// The outline of a store. The canvas draws the election timer over its track.
-#[function_component]
+#[component]
 fn StoreShape(props: &StoreShapeProps) -> Html {
     let outline = match props.shape {
         Shape::Leader => html! {
@@ -263,7 +263,7 @@ struct StoreLabelProps {
     is_on_left: bool,
 }
 
-#[function_component]
+#[component]
 fn StoreLabel(props: &StoreLabelProps) -> Html {
     let t = use_translation();
     let store = &props.store;

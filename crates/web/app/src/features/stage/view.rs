@@ -41,7 +41,7 @@ pub struct StageViewProps {
 }
 
 /// Draws a scene at the size of the parent element.
-#[function_component]
+#[component]
 pub fn StageView(props: &StageViewProps) -> Html {
     let StageViewProps { scene, selection, .. } = props;
     let t = use_translation();

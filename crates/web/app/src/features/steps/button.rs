@@ -12,7 +12,7 @@ pub struct StepsButtonProps {
     pub subject: Subject,
 }
 
-#[function_component]
+#[component]
 pub fn StepsButton(props: &StepsButtonProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

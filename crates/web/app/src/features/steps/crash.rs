@@ -13,7 +13,7 @@ pub(super) struct CrashHereProps {
     pub(super) crash: CrashView,
 }
 
-#[function_component]
+#[component]
 pub(super) fn CrashHere(CrashHereProps { crash }: &CrashHereProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -16,7 +16,7 @@ pub struct CurrentStepProps {
     pub shows_crash: bool,
 }
 
-#[function_component]
+#[component]
 pub fn CurrentStep(&CurrentStepProps { shows_crash }: &CurrentStepProps) -> Html {
     let t = use_translation();
     let view = use_selector({

@@ -15,7 +15,7 @@ pub(super) struct DetailsProps {
     pub(super) details: StepDetails,
 }
 
-#[function_component]
+#[component]
 pub(super) fn Details(DetailsProps { details }: &DetailsProps) -> Html {
     let t = use_translation();
     html! {
@@ -44,7 +44,7 @@ struct FieldsProps {
     fields: Vec<(&'static str, Arg)>,
 }
 
-#[function_component]
+#[component]
 fn Fields(FieldsProps { fields }: &FieldsProps) -> Html {
     let t = use_translation();
     html! {
@@ -62,7 +62,7 @@ pub(super) struct MemoryAndDiskProps {
 }
 
 /// A store's memory and disk as two boxes. A restart shows only the disk that it reads.
-#[function_component]
+#[component]
 pub(super) fn MemoryAndDisk(MemoryAndDiskProps { contents }: &MemoryAndDiskProps) -> Html {
     let t = use_translation();
     html! {
@@ -97,7 +97,7 @@ pub(super) struct InTheCourseProps {
     pub(super) counterpart: Counterpart,
 }
 
-#[function_component]
+#[component]
 pub(super) fn InTheCourse(InTheCourseProps { counterpart }: &InTheCourseProps) -> Html {
     let t = use_translation();
     let course = counterpart.course;

@@ -21,7 +21,7 @@ use self::{
 };
 use crate::hooks::{use_dispatch, use_reveal, use_selector, use_translation};
 
-#[function_component]
+#[component]
 pub fn StepsTab() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -87,7 +87,7 @@ struct SideSelectProps {
 }
 
 /// Chooses the store whose steps are listed.
-#[function_component]
+#[component]
 fn SideSelect(SideSelectProps { sides, side }: &SideSelectProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -118,7 +118,7 @@ struct ItemProps {
     children: Html,
 }
 
-#[function_component]
+#[component]
 fn Item(ItemProps { item, index, current, children }: &ItemProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

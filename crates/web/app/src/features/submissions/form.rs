@@ -100,7 +100,7 @@ pub(super) struct SubmissionsFormProps {
     pub(super) onfile: Callback<()>,
 }
 
-#[function_component]
+#[component]
 pub(super) fn SubmissionsForm(props: &SubmissionsFormProps) -> Html {
     let t = use_translation();
     let form = use_reducer(Form::default);
@@ -211,7 +211,7 @@ struct TextFieldProps {
     oninput: Callback<InputEvent>,
 }
 
-#[function_component]
+#[component]
 fn TextField(props: &TextFieldProps) -> Html {
     let t = use_translation();
     html! {

@@ -17,7 +17,7 @@ use self::{
 };
 use crate::hooks::use_translation;
 
-#[function_component]
+#[component]
 pub fn SubmissionsPage() -> Html {
     let t = use_translation();
     let Check { report, error, is_running, start, reset } = use_check();

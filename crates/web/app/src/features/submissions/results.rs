@@ -17,7 +17,7 @@ pub(super) struct ResultsProps {
     pub(super) onedit: Callback<()>,
 }
 
-#[function_component]
+#[component]
 pub(super) fn Results(props: &ResultsProps) -> Html {
     let t = use_translation();
     let report = &props.report;
@@ -104,7 +104,7 @@ struct ResultRowProps {
     row: Row,
 }
 
-#[function_component]
+#[component]
 fn ResultRow(props: &ResultRowProps) -> Html {
     let t = use_translation();
     let row = &props.row;

@@ -26,7 +26,7 @@ pub struct SpaceTimeDiagramProps {
 }
 
 /// Draws the roles of the stores and their messages over time. Time ends at the right edge.
-#[function_component]
+#[component]
 pub fn SpaceTimeDiagram(
     SpaceTimeDiagramProps { diagram, highlight }: &SpaceTimeDiagramProps,
 ) -> Html {
@@ -104,7 +104,7 @@ struct PlayheadProps {
 }
 
 /// Marks the displayed time, and fades everything after it.
-#[function_component]
+#[component]
 fn Playhead(&PlayheadProps { at, x, edge, height }: &PlayheadProps) -> Html {
     let label_x = if x <= edge { x.min(edge - LABEL_RADIUS) } else { x };
     html! {

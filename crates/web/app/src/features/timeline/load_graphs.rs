@@ -11,7 +11,7 @@ pub(super) struct LoadProps {
     pub graphs: LoadGraphs,
 }
 
-#[function_component]
+#[component]
 pub(super) fn LoadBars(LoadProps { graphs }: &LoadProps) -> Html {
     html! {
         <g data-testid="load-graph">
@@ -24,7 +24,7 @@ pub(super) fn LoadBars(LoadProps { graphs }: &LoadProps) -> Html {
 }
 
 /// The name of each graph and its value at the displayed time, drawn over the oldest bars.
-#[function_component]
+#[component]
 pub(super) fn LoadLabels(LoadProps { graphs }: &LoadProps) -> Html {
     let t = use_translation();
     let limit = graphs.limit.map(|limit| match limit {
@@ -65,7 +65,7 @@ struct ValueProps {
     unit: AttrValue,
 }
 
-#[function_component]
+#[component]
 fn Value(ValueProps { test_id, title, value, unit }: &ValueProps) -> Html {
     let text = value.map_or_else(|| "–".to_owned(), |value| format!("{value}{unit}"));
     html! { <b data-testid={test_id} {title}>{ text }</b> }

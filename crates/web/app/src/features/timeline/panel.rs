@@ -23,7 +23,7 @@ const BUTTON_SCROLL: f64 = 240.0;
 const DRAG_THRESHOLD: i32 = 3;
 
 /// The space-time diagram of the displayed run, with its filter and zoom.
-#[function_component]
+#[component]
 pub fn Timeline() -> Html {
     let t = use_translation();
     let diagram = use_selector(|page| Diagram::of_displayed_run(page).map(Rc::new));
@@ -37,7 +37,7 @@ pub fn Timeline() -> Html {
     }
 }
 
-#[function_component]
+#[component]
 fn Tools() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -88,7 +88,7 @@ struct ViewportProps {
 }
 
 /// A click seeks, and so does a drag along the axis. Other drags scroll, and the wheel zooms.
-#[function_component]
+#[component]
 fn Viewport(ViewportProps { diagram }: &ViewportProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

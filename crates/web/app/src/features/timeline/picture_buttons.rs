@@ -14,7 +14,7 @@ const PARTS: [(&str, Key); 3] = [
 ];
 
 /// Buttons that download the parts of the page that are open, as pictures for slides.
-#[function_component]
+#[component]
 pub fn PictureButtons() -> Html {
     let parts = PARTS.into_iter().filter(|(part, _)| document().get_element_by_id(part).is_some());
     html! {
@@ -35,7 +35,7 @@ struct PictureButtonProps {
     label: Key,
 }
 
-#[function_component]
+#[component]
 fn PictureButton(&PictureButtonProps { picture, label }: &PictureButtonProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -15,7 +15,7 @@ pub(super) struct TimeAxisProps {
     pub height: f64,
 }
 
-#[function_component]
+#[component]
 pub(super) fn TimeAxis(TimeAxisProps { axis, height }: &TimeAxisProps) -> Html {
     let grid: Vec<String> =
         axis.ticks.iter().map(|tick| format!("M{} 16V{}", px(tick.x), px(*height))).collect();
@@ -34,7 +34,7 @@ pub(super) struct LeaderProps {
     pub band: LeaderBand,
 }
 
-#[function_component]
+#[component]
 pub(super) fn Leader(LeaderProps { band }: &LeaderProps) -> Html {
     let t = use_translation();
     let description = t.t(message!(
@@ -62,7 +62,7 @@ pub(super) struct StoreRowProps {
     pub row: Row,
 }
 
-#[function_component]
+#[component]
 pub(super) fn StoreRow(StoreRowProps { row }: &StoreRowProps) -> Html {
     html! {
         <g data-testid="timeline-row" data-store={row.store.get().to_string()}>
@@ -79,7 +79,7 @@ struct StateBarProps {
     y: f64,
 }
 
-#[function_component]
+#[component]
 fn StateBar(StateBarProps { bar, y }: &StateBarProps) -> Html {
     let t = use_translation();
     let (modifier, thickness) = match bar.kind {
@@ -109,7 +109,7 @@ pub(super) struct MessagesProps {
     pub layer: MessageLayer,
 }
 
-#[function_component]
+#[component]
 pub(super) fn Messages(MessagesProps { layer }: &MessagesProps) -> Html {
     html! {
         <g class="message-lines">
@@ -128,7 +128,7 @@ pub(super) struct EventMarkProps {
     pub mark: Mark,
 }
 
-#[function_component]
+#[component]
 pub(super) fn EventMark(EventMarkProps { mark }: &EventMarkProps) -> Html {
     let t = use_translation();
     let text = t.translate(&mark.text);

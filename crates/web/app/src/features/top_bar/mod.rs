@@ -19,7 +19,7 @@ use crate::{
     route::Route,
 };
 
-#[function_component]
+#[component]
 pub fn TopBar() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -66,7 +66,7 @@ pub fn TopBar() -> Html {
 }
 
 /// The name of the cluster, unless it is the default or something else is displayed.
-#[function_component]
+#[component]
 fn ClusterName() -> Html {
     let name = use_selector(|page| {
         let name = page.session.address.cluster.as_str();
@@ -83,7 +83,7 @@ fn ClusterName() -> Html {
 }
 
 /// The one way back to the user's own cluster. It exists exactly while something else is displayed.
-#[function_component]
+#[component]
 fn HomeButton() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();

@@ -26,7 +26,7 @@ static DESTINATIONS: [Destination; 2] = [
 static SHARE: Destination =
     Destination { id: "share", label: key!("share-open"), command: &commands::SHARE };
 
-#[function_component]
+#[component]
 pub(super) fn Navigation() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
@@ -47,7 +47,7 @@ pub(super) fn Navigation() -> Html {
     }
 }
 
-#[function_component]
+#[component]
 fn NavigationMenu() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
