@@ -391,6 +391,18 @@ async fn aborted_lock_request_is_not_a_theft() {
     assert!(!stolen.get());
 }
 
+/// Safari has this function only since 17.4.
+#[wasm_bindgen_test]
+async fn lock_needs_no_promise_with_resolvers() {
+    let promise = Reflect::get(&js_sys::global(), &"Promise".into()).expect("read global");
+    let name = "withResolvers".into();
+    let original = Reflect::get(&promise, &name).expect("read function");
+    Reflect::set(&promise, &name, &JsValue::UNDEFINED).expect("remove function");
+    let lock = locks::acquire("rp/test/old-browser", LockMode::Wait, || {}).await;
+    Reflect::set(&promise, &name, &original).expect("restore function");
+    assert!(lock.expect("request lock").is_some());
+}
+
 #[wasm_bindgen_test]
 async fn stolen_lock_notifies_holder() {
     let name = "rp/test/theft";

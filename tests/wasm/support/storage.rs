@@ -5,7 +5,7 @@ use std::rc::Rc;
 use js_sys::{Array, Promise, Reflect};
 use types::disk::{DiskImage, Table};
 use wasm_bindgen::{JsValue, prelude::wasm_bindgen};
-use wasm_bindgen_futures::{JsFuture, spawn_local};
+use wasm_bindgen_futures::spawn_local;
 use worker::{
     disk::{Database, Disk},
     locks::{self, Lock, LockMode},
@@ -100,7 +100,7 @@ pub(crate) async fn take_lock(name: &str) -> Lock {
 /// Whether the lock `name` is among the browser's `held` or `pending` ones.
 async fn is_lock_listed(list: &str, name: &str) -> bool {
     let get = |object: &JsValue, key: &str| Reflect::get(object, &key.into()).expect("an object");
-    let state = JsFuture::from(query_locks()).await.expect("query locks");
+    let state = query_locks().await.expect("query locks");
     Array::from(&get(&state, list)).iter().any(|lock| get(&lock, "name") == name)
 }
 

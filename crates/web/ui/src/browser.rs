@@ -4,7 +4,6 @@ use gloo_utils::document_element;
 pub use gloo_utils::{document, window};
 use js_sys::{Object, Reflect};
 use wasm_bindgen::{JsCast, JsValue};
-use wasm_bindgen_futures::JsFuture;
 use web_sys::{HtmlElement, KeyboardEvent, Url};
 
 /// Real milliseconds since the page was loaded.
@@ -75,8 +74,7 @@ pub fn push_url(url: &str) {
 /// Copies `text` to the clipboard. Returns whether the browser allowed it.
 pub async fn copy(text: &str) -> bool {
     // Only secure contexts have a clipboard.
-    window().is_secure_context()
-        && JsFuture::from(window().navigator().clipboard().write_text(text)).await.is_ok()
+    window().is_secure_context() && window().navigator().clipboard().write_text(text).await.is_ok()
 }
 
 /// Writes a warning to the console.

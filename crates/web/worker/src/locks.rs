@@ -4,11 +4,13 @@
 //! it holds its locks until it actually exits. A new worker that waits for the lock therefore never
 //! overlaps with the old one.
 
-use std::{cell::Cell, rc::Rc};
+use std::rc::Rc;
 
-use js_sys::{Function, Promise, Reflect};
+use futures_channel::oneshot;
+use futures_util::future::{Either, select};
+use js_sys::Reflect;
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
-use wasm_bindgen_futures::{JsFuture, spawn_local};
+use wasm_bindgen_futures::{future_to_promise, spawn_local};
 
 use crate::js::{self, LockManager};
 
@@ -36,16 +38,8 @@ pub struct LockError {
 /// A held lock. Dropping it releases the lock.
 #[derive(Debug)]
 pub struct Lock {
-    release: Function,
-    is_held: Rc<Cell<bool>>,
-}
-
-impl Drop for Lock {
-    fn drop(&mut self) {
-        self.is_held.set(false);
-        // The result can be ignored, because resolving a promise never throws.
-        let _ = self.release.call0(&JsValue::UNDEFINED);
-    }
+    /// The browser holds the lock until this channel closes.
+    _release: Rc<oneshot::Sender<()>>,
 }
 
 /// Requests a lock. Returns `None` if it was not available under the conditions of `mode`. Calls
@@ -61,27 +55,37 @@ pub async fn acquire(
 ) -> Result<Option<Lock>, LockError> {
     let to_lock_error = |error: &JsValue| LockError { reason: js::error_message(error) };
     let manager = lock_manager()?;
-    let held = Deferred::new();
-    let granted = Deferred::new();
-    let is_held = Rc::new(Cell::new(false));
-    let has_lock = Rc::clone(&is_held);
-    let callback = Closure::once_into_js(move |lock: JsValue| -> JsValue {
-        has_lock.set(!lock.is_null());
-        let _ = granted.resolve.call1(&JsValue::UNDEFINED, &JsValue::from_bool(has_lock.get()));
-        if has_lock.get() { held.promise.into() } else { JsValue::UNDEFINED }
+    // `Promise.withResolvers` would do for these channels, but Safari has it only since 17.4.
+    let (grant, granted) = oneshot::channel();
+    let (release, released) = oneshot::channel();
+    let callback = Closure::once_into_js(move |lock: JsValue| {
+        let _ = grant.send(!lock.is_null());
+        future_to_promise(async {
+            let _ = released.await;
+            Ok(JsValue::UNDEFINED)
+        })
     });
     let ended = manager
         .request(name, &build_request_options(mode), callback.unchecked_ref())
         .map_err(|error| to_lock_error(&error))?;
-    handle_lock_rejection(ended, granted.reject, Rc::clone(&is_held), on_stolen);
-    match JsFuture::from(granted.promise).await {
-        Ok(is_granted) if is_granted.is_truthy() => {
-            Ok(Some(Lock { release: held.resolve, is_held }))
+    let ended = match select(granted, ended.into_future()).await {
+        Either::Left((Ok(true), ended)) => ended,
+        Either::Right((Err(error), _)) if !is_timeout(mode, &error) => {
+            return Err(to_lock_error(&error));
         }
-        Ok(_) => Ok(None),
-        Err(error) if is_timeout(mode, &error) => Ok(None),
-        Err(error) => Err(to_lock_error(&error)),
-    }
+        _ => return Ok(None),
+    };
+    let release = Rc::new(release);
+    let held = Rc::downgrade(&release);
+    spawn_local(async move {
+        if let Err(error) = ended.await
+            && held.strong_count() > 0
+            && js::error_name(&error).as_deref() == Some("AbortError")
+        {
+            on_stolen();
+        }
+    });
+    Ok(Some(Lock { _release: release }))
 }
 
 fn lock_manager() -> Result<LockManager, LockError> {
@@ -113,38 +117,4 @@ fn is_timeout(mode: LockMode, error: &JsValue) -> bool {
     let name = js::error_name(error);
     matches!(mode, LockMode::WaitFor(_))
         && matches!(name.as_deref(), Some("TimeoutError" | "AbortError"))
-}
-
-/// A promise with the functions that settle it.
-struct Deferred {
-    promise: Promise,
-    resolve: Function,
-    reject: Function,
-}
-
-impl Deferred {
-    fn new() -> Self {
-        let mut functions = None;
-        let promise = Promise::new(&mut |resolve, reject| functions = Some((resolve, reject)));
-        let (resolve, reject) = functions.expect("the executor runs synchronously");
-        Self { promise, resolve, reject }
-    }
-}
-
-/// Handles a rejected lock request: either it was never granted, or the lock was later stolen.
-fn handle_lock_rejection(
-    ended: Promise,
-    deny: Function,
-    is_held: Rc<Cell<bool>>,
-    on_stolen: impl FnOnce() + 'static,
-) {
-    spawn_local(async move {
-        if let Err(error) = JsFuture::from(ended).await {
-            // Fail the pending `acquire` call. This has no effect if the lock was already granted.
-            let _ = deny.call1(&JsValue::UNDEFINED, &error);
-            if is_held.get() && js::error_name(&error).as_deref() == Some("AbortError") {
-                on_stolen();
-            }
-        }
-    });
 }

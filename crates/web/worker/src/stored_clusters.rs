@@ -7,7 +7,6 @@
 use std::collections::BTreeSet;
 
 use cluster::SavedCluster;
-use js_sys::{Promise, Reflect};
 use protocol::{ClusterName, StorageUse, storage};
 use types::{
     ENGINE_VERSION,
@@ -15,8 +14,8 @@ use types::{
     id::{StoreId, WriteSeq},
     settings,
 };
-use wasm_bindgen::{JsCast, JsValue};
-use wasm_bindgen_futures::JsFuture;
+use wasm_bindgen::JsCast;
+use web_sys::StorageEstimate;
 
 use crate::{
     conductor::{Chunk, ClusterDb},
@@ -239,12 +238,8 @@ fn database_cluster(name: &str) -> Option<ClusterName> {
 }
 
 async fn estimate_used_bytes() -> Option<u64> {
-    let get = |target: &JsValue, name: &str| Reflect::get(target, &JsValue::from_str(name)).ok();
-    let storage = get(&get(&js_sys::global(), "navigator")?, "storage")?;
-    let estimate_method: js_sys::Function = get(&storage, "estimate")?.dyn_into().ok()?;
-    let promise: Promise = estimate_method.call0(&storage).ok()?.dyn_into().ok()?;
-    let estimate = JsFuture::from(promise).await.ok()?;
-    get(&estimate, "usage")?.as_f64().map(|bytes| bytes as u64)
+    let estimate = port::global_scope().navigator().storage().estimate().ok()?.await.ok()?;
+    estimate.unchecked_into::<StorageEstimate>().get_usage().map(|bytes| bytes as u64)
 }
 
 #[cfg(test)]

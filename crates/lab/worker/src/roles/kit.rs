@@ -3,6 +3,7 @@
 use gloo_timers::future::TimeoutFuture;
 use js_sys::JSON;
 use lab::{KitLink, KitStatus};
+use wasm_bindgen::JsCast;
 
 use super::search::download;
 use crate::{File, Kit};
@@ -55,5 +56,5 @@ async fn poll(
 }
 
 async fn get(link: &KitLink, url: &str) -> Option<Vec<u8>> {
-    download(url, &JSON::parse(&link.fetch_options()).ok()?).await
+    download(url, JSON::parse(&link.fetch_options()).ok()?.unchecked_ref()).await
 }

@@ -9,7 +9,7 @@ use js_sys::WebAssembly::{self, Module};
 use js_sys::{Date, Uint8Array};
 use port::Client;
 use wasm_bindgen::JsCast;
-use wasm_bindgen_futures::{JsFuture, spawn_local};
+use wasm_bindgen_futures::spawn_local;
 
 use lab::{FromRunner, Program, Refusal, RunResult, Schedule, Search, ToRunner, limit_memory};
 
@@ -98,7 +98,7 @@ impl Pool {
         let opening = Rc::clone(&inner);
         let compiled = WebAssembly::compile(&Uint8Array::from(limit_memory(file).as_slice()));
         spawn_local(async move {
-            let module = JsFuture::from(compiled).await;
+            let module = compiled.await;
             match module.and_then(JsCast::dyn_into).ok() {
                 Some(module) => {
                     opening.state.borrow_mut().module = Some(module);

@@ -7,9 +7,9 @@ use gloo_timers::callback::Timeout;
 use js_sys::{Date, Promise, Reflect, Uint8Array};
 use lab::{KitLink, RUN_MAGIC, Refusal, SavedRun, kit_for_page};
 use lab_protocol::{FromLab, ToLab};
-use wasm_bindgen::{JsCast, JsValue, prelude::wasm_bindgen};
-use wasm_bindgen_futures::{JsFuture, spawn_local};
-use web_sys::Blob;
+use wasm_bindgen::{JsCast, prelude::wasm_bindgen};
+use wasm_bindgen_futures::spawn_local;
+use web_sys::{Blob, RequestInit, Response};
 
 use super::kit;
 use super::pool::{Event as PoolEvent, Pool};
@@ -25,17 +25,9 @@ const PROGRESS_INTERVAL_MS: u32 = 250;
 
 #[wasm_bindgen]
 extern "C" {
-    fn fetch(url: &str, options: &JsValue) -> Promise;
-
     /// Resolves to a file of this build (`www/worker.js`).
     #[wasm_bindgen(js_name = loadAsset)]
     fn load_asset(name: &str) -> Promise;
-
-    /// A `Response` or a `Blob`.
-    type Body;
-
-    #[wasm_bindgen(method, js_name = arrayBuffer)]
-    fn array_buffer(this: &Body) -> Promise;
 }
 
 thread_local! {
@@ -67,23 +59,23 @@ pub(crate) fn run() {
     });
 }
 
-/// Reads a response or a file. Returns no bytes on error, which is later reported as an invalid
-/// file.
-async fn read_body(body: JsValue) -> Vec<u8> {
-    let buffer = JsFuture::from(body.unchecked_ref::<Body>().array_buffer()).await;
-    buffer.map_or_else(|_| Vec::new(), |buffer| Uint8Array::new(&buffer).to_vec())
+/// Awaits the `arrayBuffer()` of a response or a file. Returns no bytes on error, which is later
+/// reported as an invalid file.
+async fn read_body(buffer: Promise) -> Vec<u8> {
+    buffer.await.map_or_else(|_| Vec::new(), |buffer| Uint8Array::new(&buffer).to_vec())
 }
 
 /// Returns the body of a response, or `None` if the request fails or the body is empty.
-pub(super) async fn download(url: &str, options: &JsValue) -> Option<Vec<u8>> {
-    let response = JsFuture::from(fetch(url, options)).await.ok()?;
-    let is_ok = Reflect::get(&response, &"ok".into()).ok()?.is_truthy();
-    Some(read_body(response).await).filter(|bytes| is_ok && !bytes.is_empty())
+pub(super) async fn download(url: &str, options: &RequestInit) -> Option<Vec<u8>> {
+    let response = port::global_scope().fetch_with_str_and_init(url, options).await.ok()?;
+    let response: Response = response.unchecked_into();
+    let bytes = read_body(response.array_buffer().ok()?).await;
+    (response.ok() && !bytes.is_empty()).then_some(bytes)
 }
 
 async fn read_asset(name: &str) -> Vec<u8> {
-    match JsFuture::from(load_asset(name)).await {
-        Ok(blob) => read_body(blob).await,
+    match load_asset(name).await {
+        Ok(blob) => read_body(blob.unchecked_ref::<Blob>().array_buffer()).await,
         Err(_) => Vec::new(),
     }
 }
@@ -92,7 +84,7 @@ async fn read_asset(name: &str) -> Vec<u8> {
 async fn fetch_kit() {
     let site = Reflect::get(&js_sys::global(), &"siteUrl".into()).unwrap_or_default();
     let site = site.as_string().unwrap_or_default();
-    let file = download(&format!("{site}{KIT_FILE}"), &JsValue::UNDEFINED).await;
+    let file = download(&format!("{site}{KIT_FILE}"), &RequestInit::new()).await;
     let kit = kit_for_page(&file.unwrap_or_default(), &site);
     WORKER.with_borrow_mut(|worker| worker.handle(Event::KitFetched(kit)));
 }
@@ -186,7 +178,7 @@ impl Worker {
             self.cancel_load();
             return self.handle(Event::Refused(Refusal::TooLarge));
         }
-        self.start_load(read_body(file.into()), |worker, bytes| {
+        self.start_load(read_body(file.array_buffer()), |worker, bytes| {
             if bytes.starts_with(RUN_MAGIC) {
                 worker.open_run(bytes);
             } else {

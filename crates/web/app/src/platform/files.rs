@@ -5,7 +5,6 @@ use js_sys::{Promise, Uint8Array};
 use protocol::{OtherRun, scenario::MAX_FILE_BYTES};
 use ui::browser;
 use wasm_bindgen::prelude::*;
-use wasm_bindgen_futures::JsFuture;
 use web_sys::{Blob, File, Response};
 
 /// Maximum size of any file that the page opens, in megabytes. `www/embed.js` has the same limit.
@@ -30,11 +29,11 @@ extern "C" {
 /// `None` if the response has an error status.
 async fn fetch(url: &str, limit: usize) -> Result<Fetched, JsValue> {
     let url = browser::resolve_url(url)?;
-    let response: Response = JsFuture::from(fetch_file(&url, limit)).await?.unchecked_into();
+    let response: Response = fetch_file(&url, limit).await?.unchecked_into();
     if !response.ok() {
         return Ok(Fetched::Refused(HttpError { url, status: response.status() }));
     }
-    Ok(Fetched::File(JsFuture::from(response.blob()?).await?.unchecked_into()))
+    Ok(Fetched::File(response.blob()?.await?.unchecked_into()))
 }
 
 enum Fetched {
@@ -90,13 +89,13 @@ pub fn is_too_large(file: &Blob) -> bool {
 ///
 /// Returns the browser's error, for example if the file was deleted after the user chose it.
 pub async fn read_bytes(file: &Blob) -> Result<Vec<u8>, JsValue> {
-    let buffer = JsFuture::from(file.array_buffer()).await?;
+    let buffer = file.array_buffer().await?;
     Ok(Uint8Array::new(&buffer).to_vec())
 }
 
 async fn read_text(file: &Blob) -> Option<String> {
     let start = file.slice_with_f64_and_f64(0.0, MAX_TEXT_BYTES as f64).ok()?;
-    JsFuture::from(start.text()).await.ok()?.as_string()
+    start.text().await.ok()?.as_string()
 }
 
 /// Returns `None` if `file` has another format or is too large.

@@ -11,7 +11,6 @@ use types::{
     id::WriteSeq,
 };
 use wasm_bindgen::{JsCast, JsValue};
-use wasm_bindgen_futures::JsFuture;
 use web_sys::{DomException, IdbDatabase, IdbTransaction};
 
 use super::{DiskError, key_to_js, row_from_js, value_to_js};
@@ -306,7 +305,7 @@ impl Database {
     pub async fn list_names() -> Option<Vec<String>> {
         let factory: JsValue = idb_factory().ok()?.into();
         let request = factory.unchecked_into::<ListingFactory>().databases().ok()?;
-        let list = JsFuture::from(request).await.ok()?;
+        let list = request.await.ok()?;
         let databases: Vec<DatabaseInfo> = serde_wasm_bindgen::from_value(list).ok()?;
         Some(databases.into_iter().map(|database| database.name).collect())
     }
@@ -407,7 +406,7 @@ impl Transaction {
             self.inner.set_oncomplete(Some(&resolve));
             self.inner.set_onabort(Some(&reject));
         });
-        if JsFuture::from(result).await.is_ok() {
+        if result.await.is_ok() {
             return Ok(());
         }
         let reason = match self.inner.error() {

@@ -9,7 +9,7 @@ use app_logic::{
 use i18n::{Lang, key};
 use ui::{Dialog, browser, field_value};
 use wasm_bindgen::JsCast;
-use web_sys::DataTransfer;
+use web_sys::ClipboardEvent;
 use yew::prelude::*;
 
 use self::result::{SearchResult, result_id};
@@ -139,6 +139,5 @@ fn Search() -> Html {
 }
 
 fn pasted_text(event: &Event) -> Option<String> {
-    let data = browser::property(event, "clipboardData");
-    data.unchecked_ref::<DataTransfer>().get_data("text").ok()
+    event.unchecked_ref::<ClipboardEvent>().clipboard_data()?.get_data("text").ok()
 }

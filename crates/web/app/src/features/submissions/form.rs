@@ -5,25 +5,13 @@ use std::rc::Rc;
 use i18n::{Key, Locale, key, message};
 use protocol::submissions::{self, Job, Task};
 use ui::{Button, FileButton, Variant, field_value};
-use wasm_bindgen::prelude::wasm_bindgen;
-use web_sys::{File, HtmlElement};
+use web_sys::{File, HtmlElement, TextDecoder};
 use yew::{platform::spawn_local, prelude::*};
 
 use crate::{
     hooks::{use_file_drop, use_translation},
     platform::files,
 };
-
-#[wasm_bindgen]
-extern "C" {
-    type TextDecoder;
-
-    #[wasm_bindgen(constructor)]
-    fn new(encoding: &str) -> TextDecoder;
-
-    #[wasm_bindgen(method)]
-    fn decode(this: &TextDecoder, bytes: &[u8]) -> String;
-}
 
 #[derive(Clone, Default, PartialEq)]
 struct Form {
@@ -75,9 +63,9 @@ async fn read_file(file: File, t: &Locale) -> Edit {
     let name = file.name();
     let is_challenge =
         [".toml", ".raftrec"].iter().any(|suffix| name.to_lowercase().ends_with(suffix));
-    let edit = files::read_bytes(&file).await.map(|bytes| {
+    let edit = files::read_bytes(&file).await.and_then(|bytes| {
         if is_challenge {
-            return Edit::Challenge(Some(submissions::File { name, bytes }));
+            return Ok(Edit::Challenge(Some(submissions::File { name, bytes })));
         }
         // Spreadsheets export UTF-8, UTF-16, or the legacy encoding of their locale.
         let encoding = match bytes.as_slice() {
@@ -85,7 +73,7 @@ async fn read_file(file: File, t: &Locale) -> Edit {
             bytes if str::from_utf8(bytes).is_ok() => "utf-8",
             _ => &legacy_encoding,
         };
-        Edit::AppendToList(TextDecoder::new(encoding).decode(&bytes))
+        TextDecoder::new_with_label(encoding)?.decode_with_u8_array(&bytes).map(Edit::AppendToList)
     });
     edit.unwrap_or_else(|error| Edit::UnreadableFile(port::Error::from(error).to_string()))
 }

@@ -4,7 +4,7 @@ use app_logic::{features::share::Picture, text::decimals::px};
 use gloo_timers::future::TimeoutFuture;
 use js_sys::{Array, Function, Promise, encode_uri_component};
 use wasm_bindgen::prelude::*;
-use wasm_bindgen_futures::{JsFuture, spawn_local};
+use wasm_bindgen_futures::spawn_local;
 use web_sys::{
     CanvasRenderingContext2d, CssStyleSheet, Element, HtmlCanvasElement, HtmlElement,
     HtmlImageElement, XmlSerializer,
@@ -144,7 +144,7 @@ async fn download_png(name: &str, svg: &Svg) -> Result<(), JsValue> {
     let image = HtmlImageElement::new()?;
     let encoded = String::from(encode_uri_component(&svg.text));
     image.set_src(&format!("data:image/svg+xml;charset=utf-8,{encoded}"));
-    JsFuture::from(image.decode()).await?;
+    image.decode().await?;
 
     let (width, height) = (svg.width * PNG_SCALE, svg.height * PNG_SCALE);
     let canvas: HtmlCanvasElement = document().create_element("canvas")?.unchecked_into();
@@ -164,6 +164,6 @@ async fn download_png(name: &str, svg: &Svg) -> Result<(), JsValue> {
     let mut started = Ok(());
     let blob = Promise::new(&mut |resolve, _| started = canvas.to_blob(&resolve));
     started?;
-    let blob = JsFuture::from(blob).await?;
+    let blob = blob.await?;
     download_blob(name, blob.unchecked_ref())
 }
