@@ -320,7 +320,11 @@ fn last_caption_agrees_with_the_data_wherever_a_write_loses_its_leader() {
             let copies = table.rows.iter().filter(|row| row.values.iter().any(Option::is_some));
             let caption = phone_caption(&frame);
             let agrees = match copies.count() {
-                0 => caption.contains("was not written") || caption.contains("discarded the write"),
+                0 => {
+                    ["was not written", "No leader has appended", "was lost", "discarded the write"]
+                        .iter()
+                        .any(|text| caption.contains(text))
+                }
                 4.. => caption.contains("is committed."),
                 copies => panic!("{copies} replicas have the key"),
             };
@@ -328,6 +332,22 @@ fn last_caption_agrees_with_the_data_wherever_a_write_loses_its_leader() {
             assert!(writing.sim.advance(end), "the write does not end");
         }
     }
+}
+
+#[test]
+fn write_that_waits_in_a_paused_leader_is_not_called_failed() {
+    let mut run = Run::new(Settings { election_ticks: 1_000, ..Settings::default() });
+    run.act(Action::Pause { store: S1 });
+    run.act(put(Some(S1)));
+    run.sim.run_ms(30_000);
+    let caption = phone_caption(&run.frame());
+    assert!(matches!(run.frame().operations[0].state, frames::OperationState::Unknown { .. }));
+    assert!(!caption.contains("not written"), "{caption}");
+
+    run.act(Action::Resume { store: S1 });
+    run.sim.run_ms(2_000);
+    let table = run.frame().data.expect("the data is known");
+    assert!(table.rows.iter().all(|row| row.values.iter().any(Option::is_some)));
 }
 
 #[test]

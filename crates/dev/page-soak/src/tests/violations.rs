@@ -43,7 +43,12 @@ fn assert_reported(browser: &Browser, case: &Case) {
     // The status describes the displayed moment, and the tab the whole run.
     assert_eq!(status.severity == Severity::Violation, page.session.visible_violation().is_some());
     assert!(SidePanelView::new(page, false).tabs.contains(&Tab::Checks));
-    assert!(ViolationView::new(page).is_some());
+    let when = ENGLISH.translate(&ViolationView::new(page).expect("a violation").when);
+    let moment = page.session.violation().expect("a violation").moment;
+    assert_eq!(
+        when.contains("later"),
+        page.session.frame().is_some_and(|frame| frame.event < moment.event)
+    );
     assert_eq!(Report::new(page).witness.is_none(), case.is_linearizable);
 }
 

@@ -59,9 +59,15 @@ pub fn elide_middle(text: &str, limit: usize) -> String {
 pub fn find_duplicate_append(value: &str) -> Option<&str> {
     let elements = || value.split_inclusive('y').enumerate();
     let is_repeated = |(nth, element): &(usize, &str)| {
-        element.starts_with('x') && elements().any(|(other, same)| other > *nth && same == *element)
+        is_appended_element(element)
+            && elements().any(|(other, same)| other > *nth && same == *element)
     };
     elements().find(is_repeated).map(|(_, element)| element)
+}
+
+fn is_appended_element(text: &str) -> bool {
+    let numbers = text.strip_prefix("x ").and_then(|rest| rest.strip_suffix(" y"));
+    numbers.is_some_and(|numbers| numbers.split(' ').all(|part| part.parse::<u64>().is_ok()))
 }
 
 /// Formats a byte count in B, KB or MB, rounded down. 1 KB is 1,024 bytes.
@@ -134,7 +140,9 @@ mod tests {
         let once: String = (0..50).map(|nth| format!("x 1 {nth} y")).collect();
         assert_eq!(find_duplicate_append(&once), None);
         assert_eq!(find_duplicate_append(&format!("{once}x 1 3 y")), Some("x 1 3 y"));
-        assert_eq!(find_duplicate_append("yellow yellow"), None);
+        for typed in ["yellow yellow", "xyxy", "x and yx and y"] {
+            assert_eq!(find_duplicate_append(typed), None);
+        }
     }
 
     #[test]

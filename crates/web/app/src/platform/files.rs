@@ -112,7 +112,7 @@ pub async fn open(file: File) -> Msg {
     if let Ok(Some(recording)) = read_recording(&file).await {
         return PlayerMsg::Open(OtherRun::Recording(recording)).into();
     }
-    if file.name().ends_with(".toml")
+    if file.name().to_lowercase().ends_with(".toml")
         && let Some(scenario) = read_text(&file).await
     {
         return PlayerMsg::OpenFile(scenario).into();

@@ -88,17 +88,22 @@ impl<'a> Write<'a> {
         })
     }
 
+    /// A timeout is not a failure: a copy of the request may still wait in the network or in a
+    /// paused store. So this only says what has happened so far.
     fn describe_unanswered(self, leadership: Leadership<'_>) -> Option<Caption> {
-        let failure = |reason| {
-            Caption::new(self.message(key!("caption-write-failed"))).detail(reason).warning()
-        };
+        let warning = |title, reason| Caption::new(self.message(title)).detail(reason).warning();
         match self.entry().map(|entry| entry.outcome) {
             Some(EntryOutcome::Committed) => self
                 .describe_survival(leadership)
                 .or_else(|| Some(Caption::new(self.message(key!("caption-write-committed"))))),
             Some(EntryOutcome::Undecided) => None,
-            Some(EntryOutcome::Lost) => Some(failure(message!("caption-write-lost"))),
-            None => Some(failure(message!("caption-write-not-appended"))),
+            Some(EntryOutcome::Lost) => {
+                Some(warning(key!("caption-write-entry-lost"), message!("caption-write-lost")))
+            }
+            None => Some(warning(
+                key!("caption-write-not-appended"),
+                message!("caption-write-may-arrive"),
+            )),
         }
     }
 

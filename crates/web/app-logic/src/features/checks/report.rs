@@ -25,7 +25,7 @@ use crate::{
     run::history::feed::{Line, What},
     text::{
         Arg, Message,
-        format::{display_key, group_digits},
+        format::{display_key, format_seconds, group_digits},
         injected_bugs,
     },
 };
@@ -56,7 +56,8 @@ pub struct Coverage {
 pub struct ViolationView {
     /// The locale key of the invariant.
     pub name: Key,
-    pub at: VirtualTime,
+    /// When it happened, and whether that is after the displayed moment.
+    pub when: Message,
     /// The event to seek to, unless it is shown already.
     pub hidden_event: Option<EventId>,
     pub summary: Message,
@@ -190,9 +191,11 @@ impl ViolationView {
         let violation = page.session.violation()?;
         let store = frame.stores.iter().find(|store| store.id == violation.store);
         let trace = &violation.trace[violation.trace.len().saturating_sub(MAX_TRACE_STEPS)..];
+        let at = format_seconds(violation.moment.at.get());
+        let is_later = page.session.frame()?.event < violation.moment.event;
         Some(Self {
             name: verdicts::invariant_key(violation.invariant),
-            at: violation.moment.at,
+            when: if is_later { message!("verdict-later", at) } else { message!("verdict-at", at) },
             hidden_event: page
                 .session
                 .visible_violation()

@@ -118,6 +118,9 @@ fn describe_result(
             let value = found.as_ref().map_or(nothing, |value| display_bytes(value).into());
             (Outcome::Failed, message!("operation-not-swapped", value).into())
         }
+        CommandResult::Get { value: Some(value) } if value.is_empty() => {
+            (Outcome::Succeeded, message!("operation-empty-value").into())
+        }
         CommandResult::Get { value: Some(value) } => (Outcome::Value, display_bytes(value).into()),
         CommandResult::Scan { pairs } if !pairs.is_empty() => {
             (Outcome::Value, format_pairs(pairs).into())

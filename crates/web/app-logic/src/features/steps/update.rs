@@ -238,7 +238,10 @@ impl OpenSubject {
         let Some(Crash { branch: Some(branch), .. }) = &self.crash else {
             return;
         };
-        let waypoints = branch.steps.iter().chain(&branch.ending).map(|step| {
+        // A store may still be catching up when the request ends.
+        let mut steps: Vec<&Step> = branch.steps.iter().chain(&branch.ending).collect();
+        steps.sort_by_key(|step| (step.moment.event, step.moment.at));
+        let waypoints = steps.into_iter().map(|step| {
             let text = WaypointText::Step { title: title(step), note: describe_step(step).note };
             Waypoint::of_step(step, text)
         });

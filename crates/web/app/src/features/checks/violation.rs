@@ -1,13 +1,10 @@
 //! A violated invariant: what happened, what led to it, and the checker's details.
 
-use app_logic::{
-    features::{
-        checks::{Severity, Step, ViolationView},
-        playback::PlayerMsg,
-    },
-    text::format::format_seconds,
+use app_logic::features::{
+    checks::{Severity, Step, ViolationView},
+    playback::PlayerMsg,
 };
-use i18n::{key, message};
+use i18n::key;
 use protocol::Goal;
 use ui::{Button, Variant};
 use yew::prelude::*;
@@ -24,11 +21,7 @@ pub(super) fn Violation() -> Html {
     let Some(violation) = &*violation else {
         return Html::default();
     };
-    let at = format_seconds(violation.at.get());
-    let subtitle = t.t(match violation.hidden_event {
-        Some(_) => message!("verdict-later", at),
-        None => message!("verdict-at", at),
-    });
+    let subtitle = t.translate(&violation.when);
     html! {
         <Finding severity={Severity::Violation} title={t.t(violation.name)} {subtitle}
             test_id="verdict" kind="invariant">

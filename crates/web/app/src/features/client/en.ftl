@@ -35,6 +35,7 @@ operation-unknown = unknown
 operation-never-sent = not accepted
 operation-twice = { $part } twice:
 operation-nothing-there = no value
+operation-empty-value = an empty value
 operation-swapped = written; the old value matched
 operation-not-swapped = not written; found { $value }
 operation-unknown-explained = no definite reply; the operation may still take effect

@@ -35,6 +35,7 @@ operation-unknown = 未知
 operation-never-sent = 未被接受
 operation-twice = { $part } 出现两次：
 operation-nothing-there = 没有值
+operation-empty-value = 空值
 operation-swapped = 旧值相符，已写入
 operation-not-swapped = 未写入；现在的值：{ $value }
 operation-unknown-explained = 没有明确的响应；可能生效，也可能不生效
