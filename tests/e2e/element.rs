@@ -56,8 +56,7 @@ const FLOOD_IFRAME: &str = "
         'raft-playground/9 1 crash S1', 'raft-playground/1 x crash S1']) {
         frame.postMessage(message, '*');
     }
-    for (let nth = 0; nth < 5000; nth += 1) frame.postMessage('raft-playground/1 0 state', '*');
-    // Also post from a window that is not the embed's parent.
+    // Post from a window that is not the embed's parent, before the rate limit rejects everything.
     const other = document.createElement('iframe');
     document.body.append(other);
     const send = other.contentWindow.Function('frame', `
@@ -65,6 +64,7 @@ const FLOOD_IFRAME: &str = "
             frame.postMessage('raft-playground/1 0 crash S' + store, '*');
         }`);
     send(frame);
+    for (let nth = 0; nth < 5000; nth += 1) frame.postMessage('raft-playground/1 0 state', '*');
     await new Promise((resolve) => setTimeout(resolve, 1200));";
 
 /// Script that records when each embed is ready, in milliseconds since navigation.
