@@ -45,7 +45,7 @@ function runStore(name) {
   });
   onmessage = async ({ data: { index, count, bytes } }) => {
     // The same durability as `Database::begin_write`.
-    const transaction = (await opened).transaction("log", "readwrite", { durability: "relaxed" });
+    const transaction = (await opened).transaction("log", "readwrite", { durability: "strict" });
     transaction.objectStore("log").put(bytes, index);
     transaction.oncomplete = () => postMessage({ index, count });
   };

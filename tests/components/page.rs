@@ -22,7 +22,6 @@ use protocol::{FromConductor, ToConductor};
 use types::{id::StoreId, raft::Role, store::Command};
 use ui::browser;
 use wasm_bindgen::{JsCast, JsValue};
-use wasm_bindgen_futures::JsFuture;
 use web_sys::{Element, HtmlElement, KeyboardEventInit, MouseEventInit};
 use yew::{
     AppHandle,
@@ -69,7 +68,7 @@ async fn wait_until_rendered() {
         TimeoutFuture::new(0).await;
         let has_run = Rc::new(Cell::new(false));
         scheduler::push(Box::new(Probe(Rc::clone(&has_run))));
-        let _ = JsFuture::from(Promise::resolve(&JsValue::NULL)).await;
+        let _ = Promise::resolve(&JsValue::NULL).await;
         if has_run.get() {
             return;
         }
@@ -227,7 +226,7 @@ impl Page {
             let frame = Promise::new(&mut |resolve, _| {
                 window.request_animation_frame(&resolve).expect("the window has frames");
             });
-            JsFuture::from(frame).await.expect("the promise is never rejected");
+            frame.await.expect("the promise is never rejected");
         }
         self.settle().await;
     }

@@ -6,7 +6,7 @@ use anyhow::{Result, ensure};
 use app_logic::commands::CONTINUE_FROM_PAST;
 use cluster::{Recording, SavedCluster};
 use frames::{ProcessStatus, StoreFrame, action::Action};
-use serde_json::json;
+use serde_json::{Value, json};
 use tests::harness::{
     Hosting, ONE_REGION, Options, Page, TIMEOUT, asset_dir, by, dist_dir, run_parallel,
     storage_name, until,
@@ -37,6 +37,16 @@ const READ_SAVED_CLUSTER: &str = "
     database.close();
     return Array.from(new Uint8Array(row.bytes));";
 
+/// Script that deletes the recording in the cluster database `a[0]`.
+const CLEAR_RECORDING: &str = "
+    const request = indexedDB.open(a[0]);
+    await new Promise((resolve) => { request.onsuccess = resolve; });
+    const transaction = request.result.transaction('recording', 'readwrite');
+    transaction.objectStore('recording').clear();
+    await new Promise((resolve) => { transaction.oncomplete = resolve; });
+    request.result.close();
+    return null;";
+
 /// Waits until the run is saved up to the time `now`. Saving is asynchronous, so a reload can lose
 /// the latest events.
 pub(crate) async fn wait_until_saved(page: &Page, now: VirtualTime) -> Result<()> {
@@ -63,7 +73,7 @@ pub(crate) async fn elect_leader(page: &Page, store: StoreId) -> Result<StoreFra
 }
 
 /// Opens another tab in the same browser and switches to it.
-async fn open_tab(page: &Page, url: &str) -> Result<Page> {
+pub(crate) async fn open_tab(page: &Page, url: &str) -> Result<Page> {
     let driver = &page.session.driver;
     let window = driver.new_tab().await?;
     driver.switch_to_window(window).await?;
@@ -108,7 +118,7 @@ async fn share_link_in_second_tab_leaves_cluster_in_first() -> Result<()> {
 }
 
 #[tokio::test]
-async fn copy_keeps_leader_term_and_log_across_reload() -> Result<()> {
+async fn copy_continues_the_run_and_then_restarts_from_its_disks() -> Result<()> {
     run_parallel(|fixture| async move {
         let params = format!("&stores=3{LONG_TIMEOUTS}");
         let page = fixture.live_page(&params).await?;
@@ -118,16 +128,25 @@ async fn copy_keeps_leader_term_and_log_across_reload() -> Result<()> {
         press(&page, ",").await?;
         page.wait_for_data(&by("past"), "seeking", "false").await?;
         let copy_url = create_copy(&page).await?;
-        for key in ["after", "later"] {
-            page.wait_until_open().await?;
-            page.put(key, "3").await?;
-            let current = page.wait_for_leader().await?;
-            let identity = |store: &StoreFrame| (store.id, store.term, store.incarnation);
-            ensure!(identity(&current) == identity(&leader), "{current:?}");
-            wait_until_saved(&page, page.frame().await?.now).await?;
-            page.session.driver.goto(copy_url.as_str()).await?;
-        }
         page.wait_until_open().await?;
+        page.put("after", "3").await?;
+        let current = page.wait_for_leader().await?;
+        let identity = |store: &StoreFrame| (store.id, store.term, store.incarnation);
+        ensure!(identity(&current) == identity(&leader), "{current:?}");
+
+        let follower = StoreId::new(3);
+        page.wait_for_convergence().await?;
+        page.crash(follower).await?;
+        page.put("later", "4").await?;
+        wait_until_saved(&page, page.frame().await?.now).await?;
+        page.session.driver.goto(fixture.server.url("/?view=submissions")).await?;
+        let name = copy_url.split(['=', '&']).nth(1).unwrap_or_default();
+        page.eval_async::<Value>(CLEAR_RECORDING, &[json!(storage_name(name))]).await?;
+        page.session.driver.goto(copy_url.as_str()).await?;
+        page.wait_until_open().await?;
+        page.start_store(follower).await?;
+        let current = elect_leader(&page, leader.id).await?;
+        ensure!(current.incarnation > leader.incarnation, "the stores were not restarted");
         for key in ["before", "after", "later"] {
             ensure!(page.get(key).await?.is_some(), "{key} is lost");
         }
@@ -137,7 +156,7 @@ async fn copy_keeps_leader_term_and_log_across_reload() -> Result<()> {
 }
 
 /// Script that makes every write in a worker fail as if browser storage were full.
-const SIMULATE_FULL_STORAGE: &str = "
+pub(crate) const SIMULATE_FULL_STORAGE: &str = "
     const { put } = IDBObjectStore.prototype;
     IDBObjectStore.prototype.put = function (...row) {
         const { transaction } = this;
@@ -180,8 +199,9 @@ async fn full_storage_allows_reads_and_exports() -> Result<()> {
         let recording = Recording::decode(&page.recording().await?)?;
         ensure!(recording.segments.len() == 2, "the recording is incomplete");
 
-        page.click(&by("banner-delete")).await?;
-        page.click(&by("banner-delete-yes")).await?;
+        page.click(&by("do-your-clusters")).await?;
+        page.click(&by("stored-cluster").with("cluster", "other").inside("cluster-delete")).await?;
+        page.click(&by("cluster-delete-yes")).await?;
         let names = "return (await indexedDB.databases()).map((found) => found.name)";
         until("the other cluster is deleted", TIMEOUT, || async {
             let names: Vec<String> = page.eval_async(names, &[]).await?;
@@ -189,6 +209,7 @@ async fn full_storage_allows_reads_and_exports() -> Result<()> {
             Ok((!exists).then_some(()))
         })
         .await?;
+        page.click(&by("dialog-close")).await?;
         server.reconfigure(Hosting::default());
         page.click(&by("banner-retry")).await?;
         page.click(&by("confirm-yes")).await?;
@@ -231,7 +252,6 @@ mod nightly {
             driver.switch_to_window(second_window.clone()).await?;
             let second_url = create_copy(&second).await?;
             driver.switch_to_window(first_window).await?;
-            // Reopening the copy replays its recording, which must restore the write.
             driver.goto(first_url.as_str()).await?;
             first.wait_until_open().await?;
             first.wait_for_leader().await?;

@@ -6,6 +6,7 @@
 mod browser_faults;
 mod chromium;
 mod clusters;
+mod corpus;
 mod deploys;
 mod disks;
 mod downloads;

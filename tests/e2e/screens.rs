@@ -72,7 +72,8 @@ async fn visit_all_states(
 }
 
 /// The buttons to click for each menu and dialog.
-const DIALOGS: [&[&str]; 14] = [
+const DIALOGS: [&[&str]; 15] = [
+    &["settings-open", "menu-your-clusters"],
     &["store-menu"],
     &["do-membership"],
     &["do-split"],

@@ -12,7 +12,7 @@ use protocol::{
     Answer, ClusterName, DiskKind, FromConductor, Notice, OpenError, Query, ReplayJob,
     ReplayResult, ToConductor, storage,
 };
-use types::{id::StoreId, io::Stop, settings::Settings, store::Command};
+use types::{id::StoreId, io::Stop, release::OtherRelease, settings::Settings, store::Command};
 use wasm_bindgen::JsValue;
 use wasm_bindgen_test::wasm_bindgen_test;
 use worker::{
@@ -422,7 +422,7 @@ mod changed_storage {
         assert_eq!(get_record(&database("garbage"), "cluster", "saved").await, Some(JsValue::TRUE));
 
         Database::open_or_create(&database("garbage"), 99, &[]).await.expect("upgrade database");
-        assert!(matches!(open_and_fail("garbage").await, OpenError::Newer { .. }));
+        assert_eq!(open_and_fail("garbage").await, OtherRelease::Newer.into());
         assert!(has_data("garbage").await);
     }
 
@@ -615,6 +615,12 @@ mod wiping {
         assert_eq!(load_saved("no-space").await, None);
         let wiped = Disk::open(&disk("no-space")).await.expect("open database");
         assert_eq!(wiped.load().await, Err(DiskError::Emptied));
+
+        drop((cluster, wiped));
+        wait_for_release(&database("no-space")).await;
+        let reopened = open_paused("no-space").await;
+        save_latency(&reopened, 21).await;
+        reopened.controls.assert_writes_are_flushed().await;
     }
 
     #[wasm_bindgen_test]
@@ -626,7 +632,7 @@ mod wiping {
         }
         let delete = async || {
             cluster.send(&ToConductor::Delete(cluster_name("week-1")));
-            cluster.wait_for_message(|sent| matches!(sent, FromConductor::StorageFull(_))).await;
+            cluster.wait_for_message(|sent| matches!(sent, FromConductor::Clusters(_))).await;
         };
         let open_tab = take_lock(&database("week-1")).await;
         delete().await;
@@ -665,7 +671,8 @@ mod wiping {
         drop(open_paused("fork-2").await);
         wait_for_release(&database("fork-2")).await;
         let _open_tab = take_lock(&database("fork-3")).await;
-        Disk::open_or_create(&disk("fork-4")).await.expect("create orphaned disk");
+        leave_with_key("fork-4").await;
+        delete_database(&database("fork-4")).await;
         let lock = take_lock(&disk("fork-5")).await;
 
         let cluster = start_with_key("fork").await;

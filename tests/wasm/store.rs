@@ -111,6 +111,7 @@ mod writes {
         store.assert_silent().await;
         drop(blocker);
         assert_durable(&store, &[&first, &second]).await;
+        store.controls.assert_writes_are_flushed().await;
     }
 
     #[wasm_bindgen_test]

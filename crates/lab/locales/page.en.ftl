@@ -232,7 +232,8 @@ save-output = include program output
 save-more = A saved run contains its title, states, messages and line numbers, but none of your code. Anyone can open it on this page.
 
 bad-run = { $file } cannot be opened
-bad-run-version = It was saved by a different version of the playground.
+bad-run-older = It was saved by an older version of the playground.
+bad-run-newer = It was saved by a newer version of the playground.
 bad-run-damaged = The file is corrupt.
 
 output-at = Your output at { $time }

@@ -183,7 +183,8 @@ save-output = 包括程序的输出
 save-more = 保存的运行包含标题、状态、消息和行号，但不包含你的代码。任何人都可以在本页打开它。
 
 bad-run = 无法打开 { $file }
-bad-run-version = 它由另一版本的 Playground 保存。
+bad-run-older = 它由较旧版本的 Playground 保存。
+bad-run-newer = 它由较新版本的 Playground 保存。
 bad-run-damaged = 文件已损坏。
 
 output-at = 你在 { $time } 的输出

@@ -16,7 +16,6 @@ pub(crate) mod lessons;
 pub(crate) mod links;
 pub(crate) mod message_commands;
 mod motion;
-pub(crate) mod other_engines;
 pub(crate) mod past;
 pub(crate) mod random_clicks;
 pub(crate) mod registry;

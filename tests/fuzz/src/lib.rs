@@ -26,7 +26,6 @@ pub fn repair_hashes(mut chunks: &mut [u8]) {
 
 /// Decodes and replays a recording. Errors are expected; only a panic is a bug.
 pub fn open_recording(chunks: &[u8]) {
-    let _ = Recording::engine_version(chunks);
     let Ok(recording) = Recording::decode(chunks) else {
         return;
     };

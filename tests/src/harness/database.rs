@@ -100,5 +100,5 @@ impl Database {
 /// stores start with this name.
 #[must_use]
 pub fn storage_name(cluster: &str) -> String {
-    format!("rp-e{}/{cluster}", types::ENGINE_VERSION)
+    format!("rp-cluster/{cluster}")
 }

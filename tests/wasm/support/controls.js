@@ -2,6 +2,7 @@
 // databases and transactions are real. `controls.rs` calls these and documents them.
 
 const connections = new Set();
+const durabilities = new Set();
 let failure = null;
 let heldTimers = null;
 let lastTimer = 0;
@@ -10,6 +11,9 @@ const controls = {
   ping() {},
   hasBegunTransaction() {
     return connections.size > 0;
+  },
+  listDurabilities() {
+    return [...durabilities].join();
   },
   closeConnections() {
     for (const connection of connections) connection.close();
@@ -41,6 +45,7 @@ const { transaction } = IDBDatabase.prototype;
 IDBDatabase.prototype.transaction = function (tables, mode, options) {
   connections.add(this);
   const begun = transaction.call(this, tables, mode, options);
+  if (mode === "readwrite") durabilities.add(begun.durability);
   if (failure?.mode === mode && failure.skip-- <= 0) abortAtEnd(begun, failure.error);
   return begun;
 };

@@ -54,6 +54,11 @@ impl Controls {
         wait_until("transaction", has_begun).await;
     }
 
+    /// Checks that the worker has written, and that it asked for a flush every time.
+    pub(crate) async fn assert_writes_are_flushed(&self) {
+        assert_eq!(self.call("listDurabilities", JsValue::NULL).await, "strict");
+    }
+
     /// Closes the worker's connections to IndexedDB, as the browser does when it deletes a site's
     /// data.
     pub(crate) async fn close_connections(&self) {

@@ -31,9 +31,17 @@ impl MemoryDisk {
     ///
     /// Returns [`Stop::CorruptRow`] if the image's last-write row is missing or corrupt.
     pub fn from_image(image: &DiskImage) -> Result<Self, Stop> {
-        let last_write = rows::last_write(image)?;
-        let rows = image.rows.iter().cloned().map(|row| (row.key, row.value)).collect();
-        Ok(Self { rows, last_write })
+        rows::last_write(image)?;
+        Ok(Self::with_rows(image))
+    }
+
+    /// Like [`MemoryDisk::from_image`], but keeps the rows of a disk that no store can load.
+    #[must_use]
+    pub fn with_rows(image: &DiskImage) -> Self {
+        Self {
+            rows: image.rows.iter().cloned().map(|row| (row.key, row.value)).collect(),
+            last_write: rows::last_write(image).unwrap_or_default(),
+        }
     }
 
     /// Applies a write atomically.
@@ -124,6 +132,14 @@ impl MemoryDisk {
     pub fn hash(&self) -> u64 {
         hash_rows(self.rows.iter())
     }
+}
+
+/// Stands for a disk whose rows could not be read. A store refuses it, whereas it would start from
+/// an empty disk, and could then vote twice in a term.
+#[must_use]
+pub fn unreadable() -> DiskImage {
+    let value = RowValue { bytes: bytes::Bytes::new(), crc: 0 };
+    DiskImage { rows: vec![Row { key: RowKey::LastWrite, value }] }
 }
 
 /// Hashes the keys and values of all rows in key order. Checksums are excluded because they are

@@ -210,3 +210,19 @@ fn check_key_matches(matches: bool) -> Result<(), Stop> {
 pub(crate) const fn corrupt_row_error(reason: String) -> Stop {
     Stop::CorruptRow { table: Table::Scheduler, reason }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn disk_format_is_unchanged() {
+        format_schema::Schema::default()
+            .with::<IdsRow>()
+            .with::<StoreState>()
+            .with::<StoreRow>()
+            .with::<OperatorStep>()
+            .with::<RegionRow>()
+            .assert_unchanged("scheduler-disk", types::disk::DISK_VERSION);
+    }
+}

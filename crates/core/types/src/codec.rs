@@ -153,27 +153,33 @@ pub fn decode<T: DeserializeOwned>(bytes: &[u8]) -> Result<T, DecodeError> {
 ///
 /// Returns `DecodeError` if the input is malformed or has trailing bytes.
 pub fn decode_borrowed<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Result<T, DecodeError> {
-    let what = || {
-        std::any::type_name::<T>()
-            .rsplit("::")
-            .next()
-            .unwrap_or("value")
-            .trim_end_matches(['>', ')', ']'])
-            .to_owned()
-    };
-    let (value, rest) = postcard::take_from_bytes(bytes).map_err(|error| {
+    let (value, rest) = take(bytes)?;
+    if rest.is_empty() {
+        Ok(value)
+    } else {
+        Err(DecodeError::TrailingBytes { what: short_name::<T>(), left: rest.len() })
+    }
+}
+
+/// Decodes the `T` at the start of `bytes`, and returns it with the remaining bytes.
+///
+/// # Errors
+///
+/// Returns [`DecodeError`] if the input is malformed.
+pub fn take<'a, T: Deserialize<'a>>(bytes: &'a [u8]) -> Result<(T, &'a [u8]), DecodeError> {
+    postcard::take_from_bytes(bytes).map_err(|error| {
         // Postcard's own messages are only the names of its variants, such as "Pop".
         let reason = match error {
             DeserializerError::Decode(postcard::DecodeError::Pop(_)) => "the data ends too early",
             _ => "a field has an impossible value",
         };
-        DecodeError::Malformed { what: what(), reason: reason.to_owned() }
-    })?;
-    if rest.is_empty() {
-        Ok(value)
-    } else {
-        Err(DecodeError::TrailingBytes { what: what(), left: rest.len() })
-    }
+        DecodeError::Malformed { what: short_name::<T>(), reason: reason.to_owned() }
+    })
+}
+
+fn short_name<T>() -> String {
+    let name = std::any::type_name::<T>().rsplit("::").next().unwrap_or("value");
+    name.trim_end_matches(['>', ')', ']']).to_owned()
 }
 
 /// Returns the 64-bit XXH3 hash of `bytes`.

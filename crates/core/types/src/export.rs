@@ -7,6 +7,7 @@ use crate::{
     codec::{self, DecodeError},
     disk::DiskImage,
     id::StoreId,
+    release::OtherRelease,
 };
 
 /// The first bytes of the file.
@@ -23,12 +24,8 @@ pub enum ExportError {
     /// The bytes do not start with [`MAGIC`].
     #[error("this is not a disk export file")]
     NotAnExport,
-    /// The file was written by a different version of the playground.
-    #[error("the file has format {found}, but this build reads {VERSION}; use a matching build")]
-    OtherVersion {
-        /// The version in the file.
-        found: u32,
-    },
+    #[error(transparent)]
+    OtherRelease(#[from] OtherRelease),
     /// The file is corrupt or truncated.
     #[error(transparent)]
     Damaged(#[from] DecodeError),
@@ -53,10 +50,7 @@ pub fn decode(bytes: &[u8]) -> Result<Vec<(StoreId, DiskImage)>, ExportError> {
     let Some((version, disks)) = rest.split_first_chunk::<VERSION_BYTES>() else {
         return Err(ExportError::NotAnExport);
     };
-    let found = u32::from_le_bytes(*version);
-    if found != VERSION {
-        return Err(ExportError::OtherVersion { found });
-    }
+    OtherRelease::check(u32::from_le_bytes(*version), VERSION..=VERSION)?;
     Ok(codec::decode(disks)?)
 }
 
@@ -80,8 +74,9 @@ mod tests {
         assert_eq!(decode(&MAGIC), Err(ExportError::NotAnExport));
         let mut newer = encode(&single_empty_disk_fixture());
         newer[MAGIC.len()] += 1;
-        let found = VERSION + 1;
-        assert_eq!(decode(&newer), Err(ExportError::OtherVersion { found }));
+        assert_eq!(decode(&newer), Err(OtherRelease::Newer.into()));
+        newer[MAGIC.len()] -= 2;
+        assert_eq!(decode(&newer), Err(OtherRelease::Older.into()));
         let encoded = encode(&single_empty_disk_fixture());
         let truncated = &encoded[..encoded.len() - 1];
         assert!(matches!(decode(truncated), Err(ExportError::Damaged(_))));

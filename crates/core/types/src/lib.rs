@@ -28,6 +28,7 @@ pub mod link;
 pub mod merge;
 pub mod quorum;
 pub mod raft;
+pub mod release;
 pub mod replica_read;
 pub mod scheduler;
 pub mod settings;
@@ -37,6 +38,6 @@ pub mod time;
 pub mod verdict;
 pub mod view;
 
-/// Incremented once in each release that changes the engine's behavior. A recording replays only
-/// on the version that made it.
+/// Incremented once in each release that changes the engine's behavior. A recording's hash, not
+/// this number, decides whether it replays exactly.
 pub const ENGINE_VERSION: u32 = 26;

@@ -4,10 +4,9 @@ use std::path::PathBuf;
 
 use anyhow::{Context, Result, ensure};
 use clap::Args;
-use cluster::Recording;
-use cluster::replay::{Replayed, SegmentEnd, replay_with_registries};
+use cluster::replay::{SegmentEnd, repeat, replay_segment};
+use cluster::{Recording, Segment};
 use mutants::RULE_REGISTRIES;
-use types::ENGINE_VERSION;
 
 /// Options of `replay`.
 #[derive(Debug, Args)]
@@ -16,29 +15,42 @@ pub(crate) struct Replay {
     file: PathBuf,
 }
 
-/// Replays a recording and fails at the first divergence.
+/// Replays a recording. Reports the first divergence of each segment, and fails if there is one.
 pub(crate) fn run(options: &Replay) -> Result<()> {
-    let replayed = replay_file(options)?;
-    for end in &replayed.segments {
-        print_segment_end(end);
+    let file = options.file.display();
+    let mut diverged = 0;
+    for mut segment in read_file(options)?.segments {
+        let end = match replay_segment(&segment, &RULE_REGISTRIES) {
+            Ok(end) => end,
+            Err(divergence) => {
+                println!("segment {} diverges: {divergence}", segment.segment);
+                diverged += 1;
+                repeat_segment(&mut segment).with_context(|| format!("cannot repeat {file}"))?
+            }
+        };
+        print_segment_end(&end);
     }
+    ensure!(diverged == 0, "the replay of {file} does not match the recording");
     println!("every output of every store matches the recording");
     Ok(())
 }
 
-fn replay_file(options: &Replay) -> Result<Replayed> {
+fn read_file(options: &Replay) -> Result<Recording> {
     let file = options.file.display();
     let bytes = std::fs::read(&options.file).with_context(|| format!("cannot read {file}"))?;
-    // Check the version first, because another engine's records may not decode.
-    let engine = Recording::engine_version(&bytes).unwrap_or(ENGINE_VERSION);
-    ensure!(
-        engine == ENGINE_VERSION,
-        "{file} was recorded by engine {engine}, but this is engine {ENGINE_VERSION}; \
-         replay it with that version"
-    );
-    let recording = Recording::decode(&bytes).with_context(|| format!("cannot read {file}"))?;
-    replay_with_registries(&recording, &RULE_REGISTRIES)
-        .with_context(|| format!("the replay of {file} does not match the recording"))
+    Recording::decode(&bytes).with_context(|| format!("cannot read {file}"))
+}
+
+fn repeat_segment(segment: &mut Segment) -> Result<SegmentEnd> {
+    let repetition = repeat(segment, RULE_REGISTRIES)?;
+    println!("this version repeated its actions instead, at their recorded times");
+    for skipped in &repetition.skipped {
+        println!("  not repeated, at {}: {:?}", skipped.at, skipped.action);
+    }
+    if repetition.more_skipped > 0 {
+        println!("  not repeated: {} more", repetition.more_skipped);
+    }
+    Ok(replay_segment(segment, &RULE_REGISTRIES)?)
 }
 
 fn print_segment_end(end: &SegmentEnd) {
@@ -83,10 +95,22 @@ mod tests {
         let mut sim = simulate_run_with_reload();
         let end = sim.segment_end();
         let bytes = sim.recording().to_vec();
-        let replayed = with_temp_file("recording", &bytes, |options| replay_file(&options))
-            .expect("replay should match");
-        assert_eq!(replayed.segments.len(), 2);
-        assert_eq!(replayed.segments.last(), Some(&end));
+        let recording = with_temp_file("recording", &bytes, |options| {
+            run(&options).and_then(|()| read_file(&options))
+        });
+        let segments = recording.expect("replay should match").segments;
+        assert_eq!(segments.len(), 2);
+        assert_eq!(replay_segment(&segments[1], &RULE_REGISTRIES), Ok(end));
+    }
+
+    #[test]
+    fn repeated_run_is_still_a_divergence() {
+        let mut sim = simulate_run_with_reload();
+        let mut recording = Recording::decode(sim.recording()).expect("invalid recording");
+        recording.segments[0].end.run_hash ^= 1;
+        let result = with_temp_file("repeated", &recording.encode(), |options| run(&options));
+        let error = result.expect_err("must fail").to_string();
+        assert!(error.contains("does not match the recording"), "{error}");
     }
 
     #[test]

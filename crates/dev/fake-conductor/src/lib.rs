@@ -99,7 +99,7 @@ impl FakeConductor {
     pub fn handle(&mut self, message: ToConductor) {
         match message {
             ToConductor::Open { cluster, settings, is_paused, recording, .. } => {
-                let is_continued = cluster.is_copy() || recording.is_some();
+                let is_continued = !cluster.is_copy() && recording.is_some();
                 self.name = Some(cluster);
                 self.create_cluster(settings, is_paused);
                 // A new cluster takes the place of one that continues a run.
@@ -137,6 +137,9 @@ impl FakeConductor {
             ToConductor::Watch { id, run } if self.answers_jobs => {
                 let result = self.replay.watch(run);
                 self.outbox.push_back(FromConductor::Replay { id, result });
+            }
+            ToConductor::ListClusters => {
+                self.outbox.push_back(FromConductor::Clusters(Ok(Vec::new())));
             }
             ToConductor::EndWatch => self.replay = Replay::default(),
             _ => {}
@@ -212,8 +215,11 @@ impl FakeConductor {
 
     fn report_opened(&mut self, resumed: bool) {
         let cluster = self.name.clone().expect("the page has named the cluster");
-        let disks = self.disks.clone();
+        let (disks, is_copy) = (self.disks.clone(), cluster.is_copy());
         self.outbox.push_back(FromConductor::Opened { cluster, resumed, disks });
+        if is_copy {
+            self.finish_script(Ok(true));
+        }
     }
 
     fn apply_run_command(&mut self, run: Run) {

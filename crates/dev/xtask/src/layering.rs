@@ -18,7 +18,7 @@ const BROWSER_CRATE_PREFIXES: [&str; 7] =
     ["js-sys", "web-sys", "yew", "idb", "serde-wasm-bindgen", "wasm-bindgen", "gloo"];
 
 /// Any crate may use these as dev-dependencies.
-const TEST_HELPERS: [&str; 3] = ["doc-table", "harness", "wasm-test"];
+const TEST_HELPERS: [&str; 4] = ["doc-table", "format-schema", "harness", "wasm-test"];
 
 /// `cargo xtask serve` must compile these crates before it can build the page, so they must not
 /// depend on other workspace crates.

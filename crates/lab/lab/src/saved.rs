@@ -4,7 +4,7 @@
 
 use serde::{Deserialize, Serialize};
 use trace::Timed;
-use types::codec;
+use types::{codec, release::OtherRelease};
 
 use crate::{RunResult, SourceFiles};
 
@@ -27,9 +27,8 @@ pub struct SavedRun {
 /// Why a saved run cannot be opened.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum ReadRunError {
-    /// The file was saved by a different version of the playground.
-    #[error("another version of the playground saved this run; run the test again and save it")]
-    OtherVersion,
+    #[error(transparent)]
+    OtherRelease(#[from] OtherRelease),
     /// The file is corrupt.
     #[error("the saved run is corrupt; run the test again and save it")]
     Corrupt,
@@ -58,11 +57,9 @@ impl SavedRun {
     /// Returns [`ReadRunError`] if the file is corrupt or has a different format version.
     pub fn read(bytes: &[u8]) -> Result<Self, ReadRunError> {
         let rest = bytes.strip_prefix(RUN_MAGIC).ok_or(ReadRunError::Corrupt)?;
-        match rest.split_first() {
-            Some((&VERSION, run)) => codec::decode(run).map_err(|_| ReadRunError::Corrupt),
-            Some(_) => Err(ReadRunError::OtherVersion),
-            None => Err(ReadRunError::Corrupt),
-        }
+        let (version, run) = rest.split_first().ok_or(ReadRunError::Corrupt)?;
+        OtherRelease::check(*version, VERSION..=VERSION)?;
+        codec::decode(run).map_err(|_| ReadRunError::Corrupt)
     }
 }
 
@@ -70,6 +67,45 @@ impl SavedRun {
 mod tests {
     use super::*;
     use crate::{Cause, Schedule};
+
+    #[test]
+    fn saved_run_format_is_unchanged() {
+        use crate::{Crash, InconclusiveReason, TesterCheck, Topic, context, generated, lead_up};
+
+        format_schema::Schema::default()
+            .with::<trace::Code>()
+            .with::<Crash>()
+            .with::<TesterCheck>()
+            .with::<Topic>()
+            .with::<Cause>()
+            .with::<context::Fallback>()
+            .with::<generated::Part>()
+            .with::<lead_up::EventKind>()
+            .with::<InconclusiveReason>()
+            .with::<SavedRun>()
+            // `trace-check` has the snapshot of its findings.
+            .without(&[
+                "Action",
+                "Anomaly",
+                "Arg",
+                "Event",
+                "Invariant",
+                "StallKind",
+                "Symptom",
+                "ViolationKind",
+            ])
+            .assert_unchanged("lab-run", VERSION.into());
+    }
+
+    #[test]
+    fn run_of_earlier_release_opens() {
+        let file = include_bytes!("../../../../tests/corpus/engine-26/companion-example.run");
+        let SavedRun { test, result, .. } = SavedRun::read(file).expect("saved run should parse");
+        assert_eq!((&*test, result.schedule.number), ("TestInitialElection3A", 16));
+        let title = result.cause.expect("the run has failed").headline(result.reason.as_deref());
+        let title = trace_check::locale(i18n::Lang::En).translate(&title);
+        assert_eq!(title, "S0 votes twice in term 1: for S2, then for S1");
+    }
 
     #[test]
     fn saved_run_omits_output_unless_requested() {
@@ -108,7 +144,8 @@ mod tests {
     fn corrupt_or_incompatible_file_is_rejected() {
         assert_eq!(SavedRun::read(b"RPrn"), Err(ReadRunError::Corrupt));
         assert_eq!(SavedRun::read(b"RPrn\x03\xff\xff"), Err(ReadRunError::Corrupt));
-        assert_eq!(SavedRun::read(b"RPrn\x07"), Err(ReadRunError::OtherVersion));
+        assert_eq!(SavedRun::read(b"RPrn\x07"), Err(OtherRelease::Newer.into()));
+        assert_eq!(SavedRun::read(b"RPrn\x02"), Err(OtherRelease::Older.into()));
         assert_eq!(SavedRun::read(b"other"), Err(ReadRunError::Corrupt));
     }
 }

@@ -25,7 +25,7 @@ pub(crate) struct InvalidResponse {
 
 /// The kind of anomaly.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-enum Flaw {
+pub(crate) enum Flaw {
     /// A read does not reflect a put that completed before the read started.
     MissesPut,
     MissesAppend,
@@ -55,7 +55,7 @@ pub(crate) struct Exchange {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-enum Phase {
+pub(crate) enum Phase {
     Asks,
     Done,
     Refused,

@@ -16,7 +16,7 @@ pub(crate) struct Lagging {
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
-enum Lag {
+pub(crate) enum Lag {
     /// The store never created the peer.
     NoPeer,
     /// The store destroyed the peer.

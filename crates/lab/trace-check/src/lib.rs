@@ -295,3 +295,6 @@ impl TraceChecker {
         }
     }
 }
+
+#[cfg(test)]
+mod stored_schema;

@@ -36,6 +36,8 @@ mod saved;
 mod server;
 pub mod simulator;
 mod slot;
+#[cfg(test)]
+mod stored_schema;
 mod workload;
 
 pub use crate::admin_tracker::AdminTracker;

@@ -110,6 +110,11 @@ impl MemoryHost {
         self.machine_mut(store).disk()
     }
 
+    /// All disks, in the order of their stores.
+    pub fn disks(&self) -> impl Iterator<Item = (StoreId, &MemoryDisk)> {
+        self.machines.iter().map(|(store, machine)| (*store, machine.disk()))
+    }
+
     pub fn insert_disk(&mut self, store: StoreId, disk: MemoryDisk) {
         self.machines.insert(store, Machine::with_disk(disk));
     }

@@ -1,6 +1,9 @@
 //! Decides whether moves win a challenge, by also replaying them on correct Raft.
 
-use cluster::{ExternalInput, Recording, RuleRegistries, Segment};
+use cluster::{
+    ExternalInput, Position, RecordedInput, Recording, RuleRegistries, Segment,
+    replay::{Fed, Feed},
+};
 use frames::{Frame, action::Action, permission::Permission};
 use teach_types::{
     challenge::{ChallengeVerdict, CorrectRun, Damage, RuleMoment},
@@ -79,9 +82,9 @@ impl Moves<'_> {
     ///
     /// Returns [`RunError`] if the run cannot be recorded.
     pub fn replay_without_bug(self) -> Result<CorrectReplay, RunError> {
-        let mut correct = self.repeat(false);
-        let recording = Recording::decode(&correct.host.conductor.take_chunk())?;
-        let with_bug = Recording::decode(&self.repeat(true).host.conductor.take_chunk())?;
+        let (mut correct, mut with_bug) = (self.repeat(false), self.repeat(true));
+        let recording = correct.feed.into_recording(&mut correct.host.conductor)?;
+        let with_bug = with_bug.feed.into_recording(&mut with_bug.host.conductor)?;
         let mut outputs = recording.segments[0].outputs.iter().zip(&with_bug.segments[0].outputs);
         let rule_moment = outputs.find(|(own, other)| own != other).and_then(|(output, _)| {
             let round = correct.rounds.iter().find(|round| round.last_seq >= output.seq)?;
@@ -100,40 +103,49 @@ impl Moves<'_> {
     }
 
     /// Repeats all actions at the same virtual times on a new cluster.
-    fn repeat(self, has_bug: bool) -> Repetition {
-        let mut run = Repetition {
+    fn repeat(self, has_bug: bool) -> Rerun {
+        let recorded = self.segment.inputs.iter().take_while(|input| input.at.now <= self.end);
+        let inputs = recorded.filter(|recorded| recorded.is_manual()).cloned();
+        let now = if has_bug { self.end } else { self.end.plus(AFTERMATH_US) };
+        let mut run = Rerun {
             host: Host::start(self.segment.saved.settings, self.rule_registries),
-            start: self.start,
+            feed: Feed::new(inputs, Position { now, ..self.segment.end.position() }),
             goal: self.goal.clone(),
             result: None,
             rounds: Vec::new(),
             skipped_moves: 0,
         };
-        for recorded in self.segment.inputs.iter().take_while(|input| input.at.now <= self.end) {
-            let action = match &recorded.input {
-                // The action stays, so that both runs have the same events until the bug matters.
-                ExternalInput::Act(Action::Rule { store, .. }) if !has_bug => {
-                    Action::Rule { store: *store, name: None }
+        loop {
+            match run.host.follow(&mut run.feed, None) {
+                Fed::Input(RecordedInput { input: ExternalInput::Act(mut action), .. }) => {
+                    // The action stays, so that both runs have the same events until the bug
+                    // matters.
+                    if let (Action::Rule { name, .. }, false) = (&mut action, has_bug) {
+                        *name = None;
+                    }
+                    run.skipped_moves += usize::from(run.host.act(action).is_err());
                 }
-                ExternalInput::Act(action) => action.clone(),
-                _ => continue,
-            };
-            if recorded.at.now > run.host.conductor.now() {
-                run.run_until(recorded.at.now);
+                Fed::Advanced | Fed::Input(_) => {}
+                Fed::End | Fed::TooLong => return run,
             }
-            run.skipped_moves += usize::from(run.host.act(action).is_err());
-            run.evaluate_goal();
+            let conductor = &run.host.conductor;
+            if conductor.is_round_open() {
+                continue;
+            }
+            run.rounds.push(RoundEnd { last_seq: conductor.event().seq, at: conductor.now() });
+            if run.result.is_none() && conductor.now() > self.start {
+                run.result = run.goal.evaluate(&run.host.frame());
+            }
         }
-        run.run_until(if has_bug { self.end } else { self.end.plus(AFTERMATH_US) });
-        run
     }
 }
 
-struct Repetition {
+/// The moves on a new cluster, with or without the bug.
+struct Rerun {
     host: Host,
-    start: VirtualTime,
+    feed: Feed,
     goal: Goal,
-    /// The first result of the goal after `start`.
+    /// The first result of the goal after the setup.
     result: Option<GoalResult>,
     rounds: Vec<RoundEnd>,
     skipped_moves: usize,
@@ -142,24 +154,6 @@ struct Repetition {
 struct RoundEnd {
     last_seq: u64,
     at: VirtualTime,
-}
-
-impl Repetition {
-    fn run_until(&mut self, until: VirtualTime) {
-        while self.host.open_round(until) {
-            self.host.close_round();
-            let conductor = &self.host.conductor;
-            self.rounds.push(RoundEnd { last_seq: conductor.event().seq, at: conductor.now() });
-            self.evaluate_goal();
-        }
-        self.evaluate_goal();
-    }
-
-    fn evaluate_goal(&mut self) {
-        if self.result.is_none() && self.host.conductor.now() > self.start {
-            self.result = self.goal.evaluate(&self.host.frame());
-        }
-    }
 }
 
 /// Verifies that the stored solution uses only permitted moves and wins. Calls `on_section_end`

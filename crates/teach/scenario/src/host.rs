@@ -2,7 +2,8 @@
 //! so the same actions give the same run.
 
 use cluster::{
-    ClusterConfig, Conductor, HistoryChecker, MemoryHost, RuleRegistries, replay::Continued,
+    ClusterConfig, Conductor, HistoryChecker, MemoryHost, RuleRegistries,
+    replay::{Continued, Fed, Feed},
 };
 use frames::{
     Frame,
@@ -77,9 +78,9 @@ impl Host {
         self.stores.open_round(&mut self.conductor, |conductor| conductor.next(until))
     }
 
-    /// Starts a round that contains only the next event. Returns `false` if no event is pending.
-    pub fn open_single_event_round(&mut self) -> bool {
-        self.stores.open_round(&mut self.conductor, Conductor::step_one)
+    /// Takes one step toward the next input of `feed`. See [`Feed::next`].
+    pub fn follow(&mut self, feed: &mut Feed, wakeup: Option<VirtualTime>) -> Fed {
+        feed.next(&mut self.conductor, &mut self.stores, wakeup)
     }
 
     /// Ends the current round of events by delivering all pending store responses to the conductor.

@@ -2,8 +2,8 @@
 //! may perform.
 
 use cluster::{
-    ExternalInput, MAX_INSTANT, RecordedInput, Recording, RecordingError, SavedCluster,
-    replay::{Continuation, Divergence},
+    MAX_INSTANT, RecordedInput, Recording, RecordingError, SavedCluster,
+    replay::{self, Continuation, Divergence},
 };
 use frames::{
     action::ActionError,
@@ -86,6 +86,7 @@ pub struct PreparedChallenge {
     pub(crate) host: Host,
     /// The cluster before the challenge's setup.
     pub(crate) saved: SavedCluster,
+    pub(crate) start_hash: u64,
     /// The actions and single-step commands recorded during the challenge's setup.
     pub(crate) prepared: Vec<RecordedInput>,
     /// The script that keeps running until the student acts.
@@ -133,9 +134,8 @@ impl PreparedChallenge {
         if let Some(region) = embed.region {
             host.conductor.select_region(region);
         }
-        let mut recording = Recording::decode(&host.conductor.take_chunk())?;
-        let segment = recording.segments.remove(0);
-        host.conductor.stop_recording();
+        // The host keeps its records, for a run that has to be recorded anew.
+        let segment = Recording::decode(&host.conductor.clone().take_chunk())?.segments.remove(0);
         let has_bug = scenario::challenge::has_bug(&host.frame());
         if has_bug && segment.saved.now > VirtualTime::ZERO {
             return Err(TaskError::BugAfterReload);
@@ -148,16 +148,11 @@ impl PreparedChallenge {
             allowed,
             host,
             saved: segment.saved,
-            prepared: segment.inputs.into_iter().filter(is_manual_input).collect(),
+            start_hash: segment.start_hash,
+            prepared: segment.inputs.into_iter().filter(RecordedInput::is_manual).collect(),
             sequel,
         })
     }
-}
-
-/// Returns whether the input is an action or a single-step command. These come from a user or a
-/// script, whereas all other inputs come from the host that runs the stores.
-pub(crate) const fn is_manual_input(recorded: &RecordedInput) -> bool {
-    matches!(recorded.input, ExternalInput::Act(_) | ExternalInput::Step)
 }
 
 fn non_empty(text: &str) -> Option<String> {
@@ -191,7 +186,8 @@ impl Embed {
                 "recording" => embed.recording = Some(value),
                 "link" => {
                     let run = value.find('#').and_then(|at| decode_fragment(&value[at..])?.ok());
-                    embed.link = Some(LinkPayload::decode(&run.ok_or_else(invalid)?).recording);
+                    let payload = LinkPayload::decode(&run.ok_or_else(invalid)?);
+                    embed.link = Some(payload.map_err(RecordingError::from)?.recording);
                 }
                 "at" => match Line::try_from(format!("run {value} s")) {
                     Ok(Line::Run(us)) => embed.at = Some(VirtualTime::new(us)),
@@ -264,8 +260,13 @@ impl Start {
     fn run_setup(self, at: Option<VirtualTime>) -> Result<(Host, Option<Script>), TaskError> {
         match self {
             Self::New(settings) => Ok((Host::start(*settings, RULE_REGISTRIES), None)),
-            Self::Recorded(recording) => {
-                let run = Continuation::new(recording, RULE_REGISTRIES)?.advance(MAX_INSTANT)?;
+            Self::Recorded(mut recording) => {
+                if let Some(last) = recording.segments.last_mut()
+                    && replay::replay_segment(last, &RULE_REGISTRIES).is_err()
+                {
+                    replay::repeat(last, RULE_REGISTRIES)?;
+                }
+                let run = Continuation::new(recording, RULE_REGISTRIES).advance(MAX_INSTANT)?;
                 Ok((Host::from_continued_run(run.finish(), RULE_REGISTRIES), None))
             }
             Self::Scenario(scenario) => {

@@ -12,6 +12,7 @@
 //! `cargo xtask check-links`, handle timeouts and parallelism.
 
 mod challenge;
+mod check;
 mod list;
 mod play;
 pub mod report;

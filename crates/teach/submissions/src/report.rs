@@ -6,7 +6,7 @@ use std::collections::BTreeMap;
 use frames::permission::PERMISSIONS;
 use i18n::{Arg, Lang, Locale, Message, key, message};
 use teach_types::submissions::{Report, Row, Status};
-use types::{ENGINE_VERSION, time::VirtualTime};
+use types::{release::OtherRelease, time::VirtualTime};
 
 use crate::{
     Ending, LinkVerdict, Played, PreparedChallenge, Refusal, Submission, TaskError, Unchecked,
@@ -40,24 +40,19 @@ pub fn build_pending_row(submission: &Submission, locale: &Locale) -> Row {
 
 #[must_use]
 pub fn build_result_row(submission: &Submission, outcome: &LinkVerdict, locale: &Locale) -> Row {
-    let (status, verdict, messages) = match outcome {
+    let (status, verdict) = match outcome {
         LinkVerdict::Played(played) if played.ending == Ending::Reached => {
-            (Status::Reached, key!("submissions-reached"), played.messages())
+            (Status::Reached, key!("submissions-reached"))
         }
-        LinkVerdict::Played(played) => {
-            (Status::Missed, key!("submissions-missed"), played.messages())
-        }
-        LinkVerdict::Refused(reason) => {
-            (Status::Refused, key!("submissions-refused"), vec![reason.message()])
-        }
+        LinkVerdict::Played(_) => (Status::Missed, key!("submissions-missed")),
+        LinkVerdict::Refused(_) => (Status::Refused, key!("submissions-refused")),
         LinkVerdict::Unchecked(Unchecked::NoLink) if submission.name.is_empty() => {
             return Row { status: Status::Empty, ..Row::default() };
         }
-        LinkVerdict::Unchecked(reason) => {
-            (Status::Unchecked, key!("submissions-unchecked"), vec![reason.message()])
-        }
+        LinkVerdict::Unchecked(_) => (Status::Unchecked, key!("submissions-unchecked")),
     };
-    let details = messages
+    let details = outcome
+        .messages()
         .iter()
         .map(|message| locale.translate(message))
         .reduce(|head, tail| join_sentences(head, tail, locale))
@@ -75,6 +70,7 @@ pub fn build_result_row(submission: &Submission, outcome: &LinkVerdict, locale: 
             if status == Status::Reached {
                 row.at = format_seconds(played.at);
             }
+            row.run = played.repeated_run.clone().or(row.run);
             row.fingerprint = (!played.actions.is_empty()).then_some(played.fingerprint);
         }
         LinkVerdict::Unchecked(Unchecked::Damaged(_) | Unchecked::SeveralLinks) => row.run = None,
@@ -123,6 +119,16 @@ fn summarize(rows: &[Row]) -> Message {
     )
 }
 
+impl LinkVerdict {
+    fn messages(&self) -> Vec<Message> {
+        match self {
+            Self::Played(played) => played.messages(),
+            Self::Refused(reason) => vec![reason.message()],
+            Self::Unchecked(reason) => reason.messages(),
+        }
+    }
+}
+
 impl Played {
     fn messages(&self) -> Vec<Message> {
         let mut messages = Vec::from_iter(self.failure_message());
@@ -139,6 +145,9 @@ impl Played {
         messages.push(self.actions_message());
         if self.injects_bug {
             messages.push(message!("submissions-bug"));
+        }
+        if self.repeated_run.is_some() {
+            messages.push(message!("submissions-repeated"));
         }
         messages
     }
@@ -203,19 +212,24 @@ impl Refusal {
 }
 
 impl Unchecked {
-    fn message(&self) -> Message {
-        match self {
+    fn messages(&self) -> Vec<Message> {
+        vec![match self {
             Self::NoLink => message!("submissions-no-link"),
             Self::SeveralLinks => message!("submissions-several-links"),
             Self::Damaged(length) => message!("submissions-damaged", length = *length),
-            Self::OtherEngine(found) => message!(
-                "submissions-other-engine",
-                found = u64::from(*found),
-                current = u64::from(ENGINE_VERSION)
-            ),
+            Self::OtherRelease(OtherRelease::Older) => message!("submissions-older"),
+            Self::OtherRelease(OtherRelease::Newer) => message!("submissions-newer"),
+            Self::NotRepeated { verdict, skipped } => {
+                let mut messages = vec![message!("submissions-not-repeated")];
+                messages.extend(skipped.as_deref().map(|action| {
+                    message!("submissions-skipped", action = truncate_action(action))
+                }));
+                messages.extend(verdict.messages());
+                return messages;
+            }
             Self::TooLong => message!("submissions-too-long"),
             Self::Failed => message!("submissions-panicked"),
-        }
+        }]
     }
 }
 
@@ -304,5 +318,20 @@ fn escape_cell(text: &str) -> String {
         format!("'{text}")
     } else {
         text.to_owned()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn cell_never_starts_a_formula() {
+        for start in ["=", "+", "-", "@", "\"", "＝", "＋", "－", "＠"] {
+            for space in ["", " ", "\t", "\r\n"] {
+                assert_eq!(escape_cell(&format!("{space}{start}1")), format!("'{start}1"));
+            }
+        }
+        assert_eq!(escape_cell("a+b\tc"), "a+b c");
     }
 }

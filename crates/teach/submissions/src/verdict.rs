@@ -2,7 +2,7 @@
 
 use frames::permission::Permission;
 use teach_types::challenge::{ChallengeVerdict, Damage, Judgment};
-use types::{id::StoreId, raft::Term, time::VirtualTime};
+use types::{id::StoreId, raft::Term, release::OtherRelease, time::VirtualTime};
 
 /// The result of checking one submitted link.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -13,6 +13,12 @@ pub enum LinkVerdict {
     Refused(Refusal),
     /// The link could not be checked.
     Unchecked(Unchecked),
+}
+
+impl From<Refusal> for LinkVerdict {
+    fn from(refusal: Refusal) -> Self {
+        Self::Refused(refusal)
+    }
 }
 
 /// A summary of a student's valid run, up to the point where the goal was reached or violated, or
@@ -35,6 +41,8 @@ pub struct Played {
     pub damage: Option<Damage>,
     /// The 0-based positions of the goal's conditions that are satisfied at time `at`.
     pub met_conditions: Vec<usize>,
+    /// If the link's actions had to be repeated, the URL fragment of the run that was judged.
+    pub repeated_run: Option<String>,
 }
 
 impl From<Played> for Judgment {
@@ -90,9 +98,14 @@ pub enum Unchecked {
     SeveralLinks,
     /// The recording in the link cannot be decoded. The value is its encoded length in characters.
     Damaged(usize),
-    /// The run was recorded with a different version of the simulation engine. The value is that
-    /// version.
-    OtherEngine(u32),
+    OtherRelease(OtherRelease),
+    /// The link does not replay exactly, and repeating its actions does not win.
+    NotRepeated {
+        /// The verdict of the repetition.
+        verdict: Box<LinkVerdict>,
+        /// The first action that the cluster rejected, as a scenario line.
+        skipped: Option<String>,
+    },
     /// The run has too many events or actions, or the check timed out.
     TooLong,
     /// The simulation engine panicked or ran out of memory.

@@ -75,6 +75,7 @@ pub(crate) fn frame(now: u64) -> Frame {
     let peers =
         (1..=5).map(|id| PeerMeta { id: PeerId::new(id + 10), store: StoreId::new(id) }).collect();
     Frame {
+        repetition: None,
         event: EventId { segment: 1, seq: now },
         now: VirtualTime::new(now),
         run_hash: 7,

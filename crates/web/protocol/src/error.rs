@@ -2,6 +2,8 @@
 
 use serde::{Deserialize, Serialize};
 
+use crate::ReplayError;
+
 /// Why a worker did not respond. Each variant has the browser's or the decoder's message.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum WorkerError {
@@ -31,7 +33,7 @@ pub enum ScriptFailure {
     Canceled,
     /// The recording that the cluster continues could not be replayed.
     #[error("{0}")]
-    Replay(String),
+    Replay(ReplayError),
 }
 
 /// Why the recording that a URL names could not be loaded.

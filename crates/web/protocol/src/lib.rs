@@ -17,6 +17,7 @@ use frames::{
     until::Until,
 };
 use serde::{Deserialize, Serialize};
+pub use storage::{COPY_PREFIX, ClusterName, InvalidClusterName, NEW_CLUSTER, UNSAVED_COPY};
 
 pub use teach_types::{
     assignment, challenge, course,
@@ -30,72 +31,12 @@ use types::{
     event::EventId,
     id::{Incarnation, RegionId, StoreId},
     io::Stop,
+    release::OtherRelease,
     settings::{SettingError, Settings},
     time::VirtualTime,
     verdict::Violation,
     view::{RowsView, StoreView},
 };
-
-/// A cluster name: 1 to 64 characters from `a-z`, `0-9` and `-`. It is part of the cluster's
-/// database name and lock name.
-#[derive(Debug, Clone, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-#[serde(try_from = "String", into = "String")]
-pub struct ClusterName(String);
-
-/// The error returned for an invalid cluster name.
-#[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("invalid cluster name {text:?}; use 1 to 64 of a-z, 0-9 and -")]
-pub struct InvalidClusterName {
-    /// The invalid text.
-    pub text: String,
-}
-
-impl ClusterName {
-    /// Returns the name as a string slice.
-    #[must_use]
-    pub fn as_str(&self) -> &str {
-        &self.0
-    }
-
-    /// Whether the cluster is a copy of another run. A copy is simulated in a single worker
-    /// and persisted as a recording instead of disks.
-    #[must_use]
-    pub fn is_copy(&self) -> bool {
-        self.0
-            .split_once('-')
-            .is_some_and(|(prefix, number)| prefix == COPY_PREFIX && number.parse::<u32>().is_ok())
-    }
-}
-
-/// The prefix of the names of copies: `copy-2`, `copy-3`, …
-pub const COPY_PREFIX: &str = "copy";
-
-impl TryFrom<String> for ClusterName {
-    type Error = InvalidClusterName;
-
-    fn try_from(text: String) -> Result<Self, Self::Error> {
-        let is_allowed =
-            |byte: u8| byte.is_ascii_lowercase() || byte.is_ascii_digit() || byte == b'-';
-        if (1..=64).contains(&text.len()) && text.bytes().all(is_allowed) {
-            Ok(Self(text))
-        } else {
-            Err(InvalidClusterName { text })
-        }
-    }
-}
-
-impl From<ClusterName> for String {
-    fn from(name: ClusterName) -> Self {
-        name.0
-    }
-}
-
-/// The name of a copy that exists only in memory, because it could not be saved.
-pub const UNSAVED_COPY: &str = "copy-0";
-
-/// Placeholder name for opening a new cluster. The conductor assigns the first unused name of
-/// `cluster-2`, `cluster-3`, …
-pub const NEW_CLUSTER: &str = "new";
 
 /// A request ID, chosen by the page to match responses to requests.
 pub type RequestId = u32;
@@ -170,8 +111,9 @@ pub enum ToConductor {
     EndWatch,
     /// Ends a script that is fast-forwarding, with [`ScriptFailure::Canceled`].
     CancelScript,
-    /// Deletes another cluster from this browser, unless it is open. Answered by
-    /// [`FromConductor::StorageFull`].
+    /// Asks for [`FromConductor::Clusters`]. This also works if no cluster could be opened.
+    ListClusters,
+    /// Deletes another cluster from this browser, unless it is open, and then lists the clusters.
     Delete(ClusterName),
     /// Injects a fault for tests. Requires `?hooks=1`.
     Hook(Hook),
@@ -407,17 +349,8 @@ pub enum ReplayError {
         /// A description of where and how the replay diverged.
         reason: String,
     },
-    /// Another version of the engine made the recording, so this version would not reproduce it.
-    #[error(
-        "it needs engine {found}, but this page has engine {known}; open it in the release that \
-         recorded it"
-    )]
-    OtherEngine {
-        /// The engine version of the recording.
-        found: u32,
-        /// The engine version of this page.
-        known: u32,
-    },
+    #[error(transparent)]
+    OtherRelease(OtherRelease),
     /// The recording has no such event.
     #[error("the recording has no event {event}")]
     NoSuchEvent {
@@ -596,8 +529,6 @@ pub enum DiskKind {
 pub struct StorageUse {
     /// Total bytes used, or `None` if the browser does not report it.
     pub bytes: Option<u64>,
-    /// The other clusters that could be deleted.
-    pub others: Vec<ClusterName>,
 }
 
 /// A message from the conductor to the page.
@@ -607,7 +538,8 @@ pub enum FromConductor {
     Hello,
     /// The cluster has been opened. The conductor now starts sending [`Frame`]s.
     Opened {
-        /// The cluster's name. It differs from the requested one only for [`NEW_CLUSTER`].
+        /// The cluster's name. It differs from the requested one for [`NEW_CLUSTER`], and for an
+        /// [original](ClusterName).
         cluster: ClusterName,
         /// Whether the cluster already existed.
         resumed: bool,
@@ -616,6 +548,8 @@ pub enum FromConductor {
     },
     /// Reports the current usage when browser storage is full, and `None` once space is available.
     StorageFull(Option<StorageUse>),
+    /// The clusters in this browser, or the browser's error.
+    Clusters(Result<Vec<storage::StoredCluster>, String>),
     /// The cluster is open in another tab. `Open` with `take_over` takes it over.
     OpenElsewhere,
     /// Another tab took over the cluster. The local stores have stopped, and this worker exits.
@@ -674,12 +608,11 @@ pub enum Notice {
         /// The browser's error.
         reason: String,
     },
-    /// A new cluster was created, although another engine version has saved one with the same name.
-    /// That cluster is left unchanged.
-    SavedByOtherEngine {
-        /// The version of the other engine.
-        engine: u32,
-    },
+    /// A new cluster was created, because this release cannot read the one that was saved under its
+    /// name. That one is left unchanged.
+    SavedByOtherRelease(OtherRelease),
+    /// Several earlier releases have saved a cluster with this name, and one of them was imported.
+    SameName,
     /// The browser or the user deleted the saved cluster, so a new one was created.
     StorageDeleted,
     /// A store cannot start, because another worker has held its disk's lock for seconds.
@@ -704,18 +637,8 @@ pub enum OpenError {
     /// The settings are invalid.
     #[error(transparent)]
     Settings(#[from] SettingError),
-    /// The cluster was saved by a newer version, so this page is outdated.
-    #[error("the cluster was saved by a newer version: {reason}")]
-    Newer {
-        /// Details of the version mismatch.
-        reason: String,
-    },
-    /// The cluster was saved by an older version, in a format that this version cannot read.
-    #[error("the cluster was saved by an older version: {reason}")]
-    Older {
-        /// Details of the version mismatch.
-        reason: String,
-    },
+    #[error(transparent)]
+    OtherRelease(#[from] OtherRelease),
     /// The saved cluster cannot be read.
     #[error("the saved cluster cannot be read: {reason}")]
     Corrupt {
@@ -728,27 +651,4 @@ pub enum OpenError {
         /// The browser's error.
         reason: String,
     },
-}
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn cluster_name_allows_only_safe_characters() {
-        for good in ["default", "lecture-7"] {
-            assert!(ClusterName::try_from(good.to_owned()).is_ok(), "{good}");
-        }
-        for bad in ["", "A", "a/b", "a b", &"x".repeat(65)] {
-            assert!(ClusterName::try_from(bad.to_owned()).is_err(), "{bad}");
-        }
-    }
-
-    #[test]
-    fn decode_rejects_invalid_cluster_name() {
-        let good = types::codec::encode(&"default".to_owned());
-        assert!(types::codec::decode::<ClusterName>(&good).is_ok());
-        let bad = types::codec::encode(&"../x".to_owned());
-        assert!(types::codec::decode::<ClusterName>(&bad).is_err());
-    }
 }

@@ -17,6 +17,8 @@
 //! * `submissions` checks students' links, with one `checker` per core.
 
 pub mod conductor;
+#[cfg(test)]
+mod corpus;
 pub mod disk;
 pub mod js;
 pub mod locks;

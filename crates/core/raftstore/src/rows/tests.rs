@@ -264,3 +264,42 @@ fn log_row_lists_distinct_terms_and_truncates_long_keys() {
         assert_eq!(field.value, FieldValue::Text(text));
     }
 }
+
+/// Covers the rows, the commands in a log, and a snapshot that is being received.
+#[cfg(not(target_arch = "wasm32"))]
+#[test]
+fn disk_format_is_unchanged() {
+    use types::{
+        disk::SchedulerKey,
+        raft::{AppendResult, ConfChange, SingleChange, Transition},
+        replica_read::Consistency,
+        store::{ChangeContext, CommandResult},
+    };
+
+    format_schema::Schema::default()
+        .with::<ColumnFamily>()
+        .with::<SchedulerKey>()
+        .with::<RowKey>()
+        .with::<DiskImage>()
+        .with::<StoreIdent>()
+        .with::<RaftState>()
+        .with::<ApplyState>()
+        .with::<PeerState>()
+        .with::<RegionState>()
+        .with::<CommandResult>()
+        .with::<Session>()
+        .with::<EntryKind>()
+        .with::<LogRun>()
+        .with::<Consistency>()
+        .with::<Command>()
+        .with::<Proposal>()
+        .with::<SingleChange>()
+        .with::<Transition>()
+        .with::<ConfChange>()
+        .with::<ChangeContext>()
+        .with::<AppendResult>()
+        .with::<MessageBody>()
+        .with::<SnapshotOrigin>()
+        .with::<crate::snapshot::Header>()
+        .assert_unchanged("disk", DISK_VERSION);
+}

@@ -100,7 +100,7 @@ fn check_seed(seed: u64) -> Result<usize> {
 
             let nth = rng.index(moments.len());
             playback.seek(Goal::Step(moments[nth]))?;
-            check_crash(&playback, &steps, nth)?;
+            check_crash(&mut playback, &steps, nth)?;
             checked += 1;
         }
     }
@@ -108,7 +108,7 @@ fn check_seed(seed: u64) -> Result<usize> {
 }
 
 /// Checks that the outcome of a crash at step `nth` agrees with the reason that the page gives.
-fn check_crash(playback: &Playback, steps: &Steps, nth: usize) -> Result<()> {
+fn check_crash(playback: &mut Playback, steps: &Steps, nth: usize) -> Result<()> {
     let Some(point) = steps.crash_point(nth) else {
         return Ok(());
     };

@@ -2,9 +2,9 @@
 //!
 //! Each violation cites two lines that contradict each other regardless of what else happened.
 
-mod region;
+pub(crate) mod region;
 mod splits;
-mod violation;
+pub(crate) mod violation;
 
 use std::collections::BTreeMap;
 

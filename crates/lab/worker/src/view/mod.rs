@@ -12,6 +12,7 @@ use lab_protocol::{
     view::{Button, FileStatus, Page, Quote, Status, Text, View},
 };
 use trace::Code;
+use types::release::OtherRelease;
 
 use crate::{
     source,
@@ -80,7 +81,8 @@ fn failure_status(failure: &Failure) -> FileStatus {
         },
         Failure::BadRun(file, unreadable) => {
             let advice = match unreadable {
-                ReadRunError::OtherVersion => key!("bad-run-version"),
+                ReadRunError::OtherRelease(OtherRelease::Older) => key!("bad-run-older"),
+                ReadRunError::OtherRelease(OtherRelease::Newer) => key!("bad-run-newer"),
                 ReadRunError::Corrupt => key!("bad-run-damaged"),
             };
             (with_file(key!("bad-run"), file), t(advice))

@@ -49,6 +49,7 @@ impl Conductor {
                 ..Pace::default()
             },
             settings: self.settings,
+            repetition: None,
             latest_action: self.projection.action_report(region.id),
             region_events: self.projection.region_events(region.id),
             region,

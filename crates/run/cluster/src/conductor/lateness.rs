@@ -123,20 +123,20 @@ impl Conductor {
     /// data only after the host has called [`Conductor::on_disk_read`].
     #[must_use]
     pub fn stores_with_unread_disks(&self) -> Vec<StoreId> {
-        let is_unread = |slot: &&super::Slot| {
-            slot.id != StoreId::SCHEDULER && !slot.is_alive() && !slot.is_image_recorded
-        };
+        let is_unread = |slot: &&super::Slot| !slot.is_alive() && !slot.is_image_recorded;
         self.slots.values().filter(is_unread).map(|slot| slot.id).collect()
     }
 
-    /// Reports the disk of one of [`Conductor::stores_with_unread_disks`]. It is recorded so that a
-    /// replay shows the same frames, but does not affect the run.
+    /// Reports the disk of one of [`Conductor::stores_with_unread_disks`]. It does not affect the
+    /// run, but is recorded so that a replay shows the same frames, and a copy has the disk.
     pub fn on_disk_read(&mut self, store: StoreId, image: DiskImage) {
         if !self.stores_with_unread_disks().contains(&store) {
             return;
         }
-        let config = self.boot_config(store, self.slots[&store].incarnation);
-        self.projection.on_disk_read(&config, &image);
+        if store != StoreId::SCHEDULER {
+            let config = self.boot_config(store, self.slots[&store].incarnation);
+            self.projection.on_disk_read(&config, &image);
+        }
         self.record_input(ExternalInput::DiskRead { store, image });
     }
 

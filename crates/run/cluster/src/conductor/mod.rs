@@ -82,6 +82,7 @@ pub struct ClusterConfig {
 /// decisions through `admin` and `queue`.
 #[derive(Debug, Clone, Serialize)]
 pub struct Conductor {
+    #[serde(serialize_with = "crate::saved::serialize_hashed_settings")]
     settings: Settings,
     workload: Option<WorkloadPlan>,
     region: Region,
@@ -171,6 +172,11 @@ impl Conductor {
     /// Panics if `saved` is invalid. A successfully decoded value is always valid.
     #[must_use]
     pub fn resume(saved: SavedCluster) -> Self {
+        Self::resume_with_hash(saved.start_hash(), saved)
+    }
+
+    /// A replay starts from the recorded hash, so that it does not depend on today's formats.
+    pub(crate) fn resume_with_hash(run_hash: u64, saved: SavedCluster) -> Self {
         if let Err(error) = saved.check() {
             panic!("a conductor cannot start from this cluster: {error}");
         }
@@ -183,7 +189,7 @@ impl Conductor {
             event: EventId { segment, seq: 0 },
             now: saved.now,
             last_change: saved.now,
-            run_hash: codec::hash_of(&SavedCluster { incidents: Vec::new(), ..saved.clone() }),
+            run_hash,
             rng: Rng::new(&("conductor", settings.seed, segment)),
             queue: Queue::default(),
             network: Network::new(saved.cut.clone(), &saved.blocked, &saved.links),
@@ -195,7 +201,7 @@ impl Conductor {
             round: None,
             completed_writes: SortedSet::new(),
             effects: Vec::new(),
-            recorder: Some(Recorder::new(segment, saved.clone())),
+            recorder: Some(Recorder::new(segment, run_hash, &saved)),
             projection: Projection::new(&region),
             actors: Actors::default(),
             deliveries: Deliveries::default(),

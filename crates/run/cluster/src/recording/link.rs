@@ -7,8 +7,7 @@ use frames::action::Action;
 use miniz_oxide::{deflate::compress_to_vec, inflate::decompress_to_vec_with_limit};
 
 use super::{
-    ExternalInput, HEADER_BYTES, MAX_CHUNK_BYTES, Position, Record, RecordedInput, Recording,
-    RecordingError, encode_chunk,
+    ExternalInput, MAX_CHUNK_BYTES, Record, RecordedInput, Recording, RecordingError, encode_chunk,
 };
 
 const MAGIC: [u8; 4] = *b"RPln";
@@ -27,8 +26,8 @@ impl Recording {
     pub fn encode(&self) -> Vec<u8> {
         let mut bytes = Vec::new();
         for segment in &self.segments {
-            let saved = Box::new(segment.saved.clone());
-            let mut records = vec![Record::Start { engine_version: segment.engine_version, saved }];
+            let mut records =
+                vec![Record::start(segment.engine_version, segment.start_hash, &segment.saved)];
             records.extend(segment.inputs.iter().cloned().map(Record::Input));
             records.push(Record::Checkpoint(segment.end));
             bytes.extend(encode_chunk(segment.segment, 0, &records));
@@ -41,7 +40,7 @@ impl Recording {
     #[must_use]
     pub fn append_actions(mut self, actions: Vec<Action>) -> Self {
         if let Some(segment) = self.segments.last_mut() {
-            let at = Position { seq: segment.end.seq, closed: true, now: segment.end.now };
+            let at = segment.end.position();
             segment.inputs.extend(
                 actions
                     .into_iter()
@@ -65,20 +64,5 @@ impl Recording {
         let unpacked = decompress_to_vec_with_limit(packed, limit)
             .map_err(|_| RecordingError::NotARecording { at: 0 })?;
         Ok(Cow::Owned(unpacked))
-    }
-
-    /// Reads the version of the engine that produced these chunks, even if this build cannot decode
-    /// them.
-    #[must_use]
-    pub fn engine_version(chunks: &[u8]) -> Option<u32> {
-        if !chunks.starts_with(&super::MAGIC) {
-            return None;
-        }
-        let records = chunks.get(HEADER_BYTES..)?;
-        // The payload starts with the record count, the first record's variant tag, and that
-        // record's first field, which is the engine version.
-        let ((_count, tag, version), _) =
-            postcard::take_from_bytes::<(u64, u32, u32)>(records).ok()?;
-        (tag == 0).then_some(version)
     }
 }

@@ -9,7 +9,7 @@
 //! postcard records`. Integers are little-endian. The chunks of a segment are numbered from 0. The
 //! end of a segment may be missing, because a browser may close at any time.
 
-use bytes::Buf;
+use bytes::{Buf, Bytes};
 use frames::action::Action;
 use serde::{Deserialize, Serialize};
 use types::{
@@ -18,18 +18,20 @@ use types::{
     event::EventId,
     id::{StoreId, WriteSeq},
     io::Stop,
+    release::OtherRelease,
     time::VirtualTime,
 };
 
 use crate::{
     conductor::ClientInput,
-    saved::{SavedCluster, SavedError, version_mismatch_message},
+    saved::{SavedCluster, SavedError},
 };
 
 mod link;
+mod migration;
 
-/// The version of the recording format.
-pub const RECORDING_VERSION: u16 = 7;
+/// The version of the recording format that this release writes.
+pub const RECORDING_VERSION: u16 = 8;
 /// The maximum size of a chunk's payload, in bytes.
 pub const MAX_CHUNK_BYTES: usize = 256 << 20;
 /// The latest time that a recording may contain: about 35 years.
@@ -96,6 +98,15 @@ pub struct RecordedInput {
     pub input: ExternalInput,
 }
 
+impl RecordedInput {
+    /// Whether this is an action or a single step. These come from a user or a script, whereas all
+    /// other inputs come from a test or from the host that runs the stores.
+    #[must_use]
+    pub const fn is_manual(&self) -> bool {
+        matches!(self.input, ExternalInput::Act(_) | ExternalInput::Step)
+    }
+}
+
 /// The hash of one store output.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub struct OutputHash {
@@ -121,7 +132,9 @@ pub(crate) enum Record {
     /// The first record of a segment.
     Start {
         engine_version: u32,
-        saved: Box<SavedCluster>,
+        run_hash: u64,
+        /// From [`SavedCluster::encode`], which has a version of its own.
+        saved: Bytes,
     },
     Input(RecordedInput),
     Output(OutputHash),
@@ -129,11 +142,19 @@ pub(crate) enum Record {
     Checkpoint(Checkpoint),
 }
 
+impl Record {
+    fn start(engine_version: u32, run_hash: u64, saved: &SavedCluster) -> Self {
+        Self::Start { engine_version, run_hash, saved: saved.encode().into() }
+    }
+}
+
 /// The part of a recording that covers one conductor, from its start until the page is reloaded.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Segment {
     pub segment: u32,
     pub engine_version: u32,
+    /// The run hash before the first event.
+    pub start_hash: u64,
     /// The cluster state at the start, before the segment number and incarnations are incremented.
     pub saved: SavedCluster,
     /// The external inputs, in arrival order.
@@ -144,6 +165,13 @@ pub struct Segment {
     pub outputs: Vec<OutputHash>,
     /// The last checkpoint, up to which the segment can be replayed.
     pub end: Checkpoint,
+}
+
+impl Checkpoint {
+    #[must_use]
+    pub const fn position(self) -> Position {
+        Position { seq: self.seq, closed: true, now: self.now }
+    }
 }
 
 impl Segment {
@@ -171,8 +199,8 @@ pub struct Recording {
 pub enum RecordingError {
     #[error("not a recording: no chunk starts at byte {at}")]
     NotARecording { at: usize },
-    #[error("{}", version_mismatch_message("recorded", "format", (*found).into(), (*known).into()))]
-    UnsupportedFormat { found: u16, known: u16 },
+    #[error(transparent)]
+    OtherRelease(#[from] OtherRelease),
     #[error("chunk too large: {bytes} bytes, limit {limit}")]
     TooLong { bytes: usize, limit: usize },
     #[error("chunk {chunk} of segment {segment} is corrupt: {reason}")]
@@ -187,6 +215,13 @@ pub enum RecordingError {
 }
 
 impl RecordingError {
+    fn of_saved(segment: u32, error: SavedError) -> Self {
+        match error {
+            SavedError::OtherRelease(release) => release.into(),
+            error => Self::Saved { segment, error },
+        }
+    }
+
     fn inconsistent(segment: u32, reason: &str) -> Self {
         Self::Inconsistent { segment, reason: reason.to_owned() }
     }
@@ -208,6 +243,7 @@ pub(crate) fn encode_chunk(segment: u32, number: u32, records: &[Record]) -> Vec
 
 /// A chunk whose payload is not decoded yet.
 struct Chunk<'a> {
+    version: u16,
     segment: u32,
     number: u32,
     hash: u64,
@@ -226,10 +262,8 @@ impl<'a> Chunk<'a> {
             return Ok(None);
         };
         header.advance(MAGIC.len());
-        let found = header.get_u16_le();
-        if found != RECORDING_VERSION {
-            return Err(RecordingError::UnsupportedFormat { found, known: RECORDING_VERSION });
-        }
+        let version = header.get_u16_le();
+        OtherRelease::check(version, migration::OLDEST_VERSION..=RECORDING_VERSION)?;
         let segment = header.get_u32_le();
         let number = header.get_u32_le();
         let length = usize::try_from(header.get_u32_le()).unwrap_or(usize::MAX);
@@ -240,7 +274,7 @@ impl<'a> Chunk<'a> {
         let Some(payload) = rest.get(..length) else {
             return Ok(None);
         };
-        let chunk = Self { segment, number, hash, payload };
+        let chunk = Self { version, segment, number, hash, payload };
         Ok(Some((chunk, at + HEADER_BYTES + length)))
     }
 
@@ -253,7 +287,8 @@ impl<'a> Chunk<'a> {
         if codec::hash(self.payload) != self.hash {
             return Err(damaged("the hash does not match".to_owned()));
         }
-        codec::decode(self.payload).map_err(|error| damaged(error.to_string()))
+        codec::decode(&migration::upgrade_payload(self)?)
+            .map_err(|error| damaged(error.to_string()))
     }
 }
 
@@ -320,7 +355,8 @@ struct Builder {
     segment: u32,
     /// The sequence number that the next chunk must have.
     next_chunk: u32,
-    start: Option<(u32, SavedCluster)>,
+    /// The engine version, the run hash and the cluster.
+    start: Option<(u32, u64, SavedCluster)>,
     inputs: Vec<RecordedInput>,
     discarded_outputs: usize,
     outputs: Vec<OutputHash>,
@@ -332,7 +368,7 @@ impl Builder {
         Self {
             segment: segment.segment,
             next_chunk,
-            start: Some((segment.engine_version, segment.saved)),
+            start: Some((segment.engine_version, segment.start_hash, segment.saved)),
             inputs: segment.inputs,
             discarded_outputs: segment.discarded_outputs,
             outputs: segment.outputs,
@@ -350,13 +386,14 @@ impl Builder {
             return inconsistent("its start record is misplaced or duplicated");
         }
         match record {
-            Record::Start { engine_version, saved } => {
+            Record::Start { engine_version, run_hash, saved } => {
                 let segment = self.segment;
-                saved.check().map_err(|error| RecordingError::Saved { segment, error })?;
+                let saved = SavedCluster::decode(&saved)
+                    .map_err(|error| RecordingError::of_saved(segment, error))?;
                 if saved.segment.checked_add(1) != Some(segment) {
                     return inconsistent("its initial state is from another segment");
                 }
-                self.start = Some((engine_version, *saved));
+                self.start = Some((engine_version, run_hash, saved));
             }
             Record::Input(recorded) => {
                 let before = self.inputs.last().map(|recorded| recorded.at);
@@ -391,15 +428,17 @@ impl Builder {
 
     fn finish(self) -> Result<Segment, RecordingError> {
         let inconsistent = |reason| RecordingError::inconsistent(self.segment, reason);
-        let (engine_version, saved) = self.start.ok_or_else(|| inconsistent("no start record"))?;
+        let (engine_version, start_hash, saved) =
+            self.start.ok_or_else(|| inconsistent("no start record"))?;
         let end = self.end.ok_or_else(|| inconsistent("no checkpoint"))?;
-        let last = Position { seq: end.seq, closed: true, now: end.now };
+        let last = end.position();
         if self.inputs.last().is_some_and(|recorded| !recorded.at.precedes(&last)) {
             return Err(inconsistent("an external input comes after the end"));
         }
         Ok(Segment {
             segment: self.segment,
             engine_version,
+            start_hash,
             saved,
             inputs: self.inputs,
             discarded_outputs: self.discarded_outputs,
@@ -426,9 +465,8 @@ pub(crate) struct Recorder {
 }
 
 impl Recorder {
-    pub(crate) fn new(segment: u32, saved: SavedCluster) -> Self {
-        let pending =
-            vec![Record::Start { engine_version: ENGINE_VERSION, saved: Box::new(saved) }];
+    pub(crate) fn new(segment: u32, run_hash: u64, saved: &SavedCluster) -> Self {
+        let pending = vec![Record::start(ENGINE_VERSION, run_hash, saved)];
         Self { segment, chunks: 0, pending, written: None }
     }
 

@@ -3,10 +3,7 @@ use types::settings::Settings;
 use super::*;
 
 fn start_record() -> Record {
-    Record::Start {
-        engine_version: ENGINE_VERSION,
-        saved: Box::new(SavedCluster::fresh(Settings::default(), None)),
-    }
+    Record::start(ENGINE_VERSION, 0, &SavedCluster::fresh(Settings::default(), None))
 }
 
 fn checkpoint_record(seq: u64, now: u64) -> Record {
@@ -61,7 +58,7 @@ fn decode_rejects_inconsistent_records() {
 fn decode_rejects_invalid_cluster() {
     let mut saved = SavedCluster::fresh(Settings::default(), None);
     saved.settings.tick_ms = 0;
-    let start = Record::Start { engine_version: ENGINE_VERSION, saved: Box::new(saved) };
+    let start = Record::start(ENGINE_VERSION, 0, &saved);
     let result = decode_as_chunk(&[start, checkpoint_record(0, 0)]);
     assert!(matches!(result, Err(RecordingError::Saved { segment: 1, .. })));
 }
@@ -99,9 +96,21 @@ fn decode_rejects_huge_length_before_allocating() {
 }
 
 #[test]
-fn unknown_format_error_includes_version() {
+fn unknown_format_is_from_older_or_newer_release() {
     let mut chunk = encode_chunk(1, 0, &[start_record(), checkpoint_record(0, 0)]);
-    chunk[4] = 9;
-    let other = RecordingError::UnsupportedFormat { found: 9, known: RECORDING_VERSION };
-    assert_eq!(Recording::decode(&chunk), Err(other));
+    for (version, release) in [(6, OtherRelease::Older), (200, OtherRelease::Newer)] {
+        chunk[4] = version;
+        assert_eq!(Recording::decode(&chunk), Err(release.into()));
+    }
+}
+
+#[test]
+fn engine_before_the_promise_is_from_older_release() {
+    let mut chunk = encode_chunk(
+        1,
+        0,
+        &[Record::Start { engine_version: 24, run_hash: 0, saved: Bytes::new() }],
+    );
+    chunk[4] = 7;
+    assert_eq!(Recording::decode(&chunk), Err(OtherRelease::Older.into()));
 }

@@ -25,20 +25,16 @@ impl Playback {
     /// Fails if `point` is not in the recording, if its store is not running there, or if the
     /// branch is too long to record.
     pub fn crash_at(
-        &self,
+        &mut self,
         point: CrashPoint,
         subject: &Subject,
         region: RegionId,
     ) -> Result<Branch, SeekError> {
         let event = point.moment.event;
-        let segment = self
-            .recording
-            .segments
-            .iter()
-            .find(|segment| segment.segment == event.segment)
-            .ok_or(SeekError::NoSuchEvent { event })?;
-        let recording = Recording { segments: vec![segment.clone()] };
-        let mut run = Continuation::new(recording, self.registries)?.crash_at(point)?;
+        let nth = self.segment_of(event)?;
+        self.verify(nth)?;
+        let recording = Recording { segments: vec![self.recording.segments[nth].clone()] };
+        let mut run = Continuation::new(recording, self.registries).crash_at(point)?;
 
         let store = point.store;
         let settings = run.conductor.settings();
@@ -55,7 +51,7 @@ impl Playback {
 
         let encoded = run.conductor.take_chunk();
         let recording = Recording::decode(&encoded).or(Err(SeekError::BranchTooLong))?;
-        let branch = Self::new(recording, self.registries);
+        let mut branch = Self::new(recording, self.registries);
         let crash =
             Subject::Action { action: Action::Crash { store }, near: crashed_at, repeats: 0 };
         let mut steps = branch.steps(&crash, region)?.steps;

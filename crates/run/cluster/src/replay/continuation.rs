@@ -8,7 +8,7 @@ use frames::{Frame, action::Action, steps::CrashPoint};
 use types::time::VirtualTime;
 
 use super::{
-    Divergence, check_engine_version,
+    Divergence,
     playback::{Cursor, Keyframe},
 };
 use crate::{
@@ -45,23 +45,23 @@ impl Continuation {
     /// # Panics
     ///
     /// Panics if the recording has no segments. A decoded recording always has at least one.
-    pub fn new(mut recording: Recording, registries: RuleRegistries) -> Result<Self, Divergence> {
+    #[must_use]
+    pub fn new(mut recording: Recording, registries: RuleRegistries) -> Self {
         let mut segment = recording.segments.pop().expect("a decoded recording has a segment");
-        check_engine_version(&segment)?;
         // Verify only the final run hash. Comparing output hashes would drain the recorder, whose
         // records the continued run needs.
         segment.truncate_output_hashes(0);
-        let mut conductor = Conductor::resume(segment.saved.clone());
+        let mut conductor = Conductor::resume_with_hash(segment.start_hash, segment.saved.clone());
         conductor.enable_invariant_checks();
         conductor.enable_ui_client_history();
         conductor.take_effects();
-        Ok(Self {
+        Self {
             earlier: recording,
             cursor: Cursor::beginning(0),
             current: Keyframe::new(conductor),
             segment,
             registries,
-        })
+        }
     }
 
     /// Replays up to `until`, or to the end.

@@ -1,12 +1,16 @@
 //! Replays a recording, with the stores in memory.
 //!
 //! Each store output is hashed and compared with the recording, so a replay pinpoints the first
-//! divergence. [`Playback`] can seek to any point, explain it, and list the steps of an operation.
+//! divergence. If a later fix has changed the run, [`repeat`] makes a recording of the same actions
+//! that does replay. [`Playback`] can seek to any point, explain it, and list the steps of an
+//! operation.
 
 mod branch;
 mod continuation;
+mod feed;
 mod observation;
 mod playback;
+mod repetition;
 mod steps;
 
 use std::fmt::Display;
@@ -14,7 +18,6 @@ use std::fmt::Display;
 use frames::PendingIo;
 use raftstore::{image::MemoryDisk, rows};
 use types::{
-    ENGINE_VERSION,
     disk::DiskImage,
     event::EventId,
     id::{Incarnation, StoreId, WriteSeq},
@@ -23,17 +26,21 @@ use types::{
     time::VirtualTime,
 };
 
-use self::observation::{Call, Observation};
+use self::{
+    observation::{Call, Observation},
+    playback::Cursor,
+};
 use crate::{
     conductor::Conductor,
-    recording::{ExternalInput, OutputHash, RecordedInput, Recording, Segment},
+    recording::{ExternalInput, MAX_INSTANT, OutputHash, RecordedInput, Recording, Segment},
     round::{HostEffect, Next, Round},
-    saved::version_mismatch_message,
     server::{Machine, RuleRegistries, Server},
 };
 
 pub use continuation::{Continuation, Continued};
+pub use feed::{Fed, Feed};
 pub use playback::{Goal, Playback, SeekError};
+pub use repetition::repeat;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Replayed {
@@ -84,8 +91,6 @@ pub struct StoreEnd {
 /// A mismatch between a replay and its recording.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum Divergence {
-    #[error("{}", version_mismatch_message("recorded", "engine", *found, *known))]
-    EngineMismatch { segment: u32, found: u32, known: u32 },
     #[error("at event {event}, {store} output {found:016x}, expected {recorded:?}")]
     Output {
         /// The first event whose output differs.
@@ -141,31 +146,22 @@ pub fn replay_segment(
     segment: &Segment,
     registries: &RuleRegistries,
 ) -> Result<SegmentEnd, Divergence> {
-    check_engine_version(segment)?;
     let mut replayer = Replayer::new(segment, registries);
-    for recorded in &segment.inputs {
-        replayer.run_to(recorded.at.seq, !recorded.at.closed, recorded.at.now)?;
-        replayer.apply_input(recorded)?;
+    let mut cursor = Cursor::beginning(0);
+    while replayer.replay_next(segment, &mut cursor, MAX_INSTANT)? {
+        drop(replayer.conductor.take_history());
     }
-    replayer.run_to(segment.end.seq, false, segment.end.now)?;
+    if let Some(missed) = segment.inputs.get(cursor.inputs) {
+        return Err(replayer.missed_position_error(missed.at.seq, !missed.at.closed));
+    }
+    replayer.conductor.advance_to(segment.end.now);
     replayer.finish(segment)
-}
-
-fn check_engine_version(segment: &Segment) -> Result<(), Divergence> {
-    if segment.engine_version == ENGINE_VERSION {
-        return Ok(());
-    }
-    Err(Divergence::EngineMismatch {
-        segment: segment.segment,
-        found: segment.engine_version,
-        known: ENGINE_VERSION,
-    })
 }
 
 /// Creates the conductor at the start of a segment. Its recorder is used only to collect output
 /// hashes for comparison.
 fn initial_conductor(segment: &Segment) -> Conductor {
-    let mut conductor = Conductor::resume(segment.saved.clone());
+    let mut conductor = Conductor::resume_with_hash(segment.start_hash, segment.saved.clone());
     if segment.output_hash_count() == 0 {
         conductor.stop_recording();
     }
@@ -214,30 +210,6 @@ impl<'a> Replayer<'a> {
 
     fn invalid_input_error(&self, reason: impl Display) -> Divergence {
         Divergence::ExternalInput { event: self.event(), reason: reason.to_string() }
-    }
-
-    /// Replays up to and including event `seq`. If `open` is set, that event's round is left open.
-    fn run_to(&mut self, seq: u64, open: bool, now: VirtualTime) -> Result<(), Divergence> {
-        loop {
-            let current_seq = self.event().seq;
-            if self.conductor.is_round_open() {
-                if current_seq == seq && open {
-                    return Ok(());
-                }
-                self.close_round()?;
-            } else if current_seq == seq && !open {
-                self.conductor.advance_to(now);
-                return Ok(());
-            } else if current_seq >= seq {
-                return Err(self.missed_position_error(seq, open));
-            } else {
-                match self.conductor.next(now) {
-                    Next::Round(round) => self.dispatch_round(&round)?,
-                    Next::Held(pending) => self.complete_pending_writes(&pending)?,
-                    Next::Idle { .. } => return Err(self.missed_position_error(seq, open)),
-                }
-            }
-        }
     }
 
     fn missed_position_error(&self, wanted: u64, open: bool) -> Divergence {
@@ -382,6 +354,10 @@ impl<'a> Replayer<'a> {
                 self.load_disk(*store, *last_write, image.as_ref())?;
             }
             ExternalInput::DiskRead { store, image } => {
+                // A run that continues this one may start the store.
+                if self.conductor.stores_with_unread_disks().contains(store) {
+                    self.machines.insert(*store, Machine::with_disk(MemoryDisk::with_rows(image)));
+                }
                 self.conductor.on_disk_read(*store, image.clone());
             }
             ExternalInput::LoadLate(store) => self.conductor.on_load_late(*store),

@@ -1,5 +1,6 @@
 //! The cluster state that is persisted across page reloads.
 
+mod format;
 mod regions;
 
 use bytes::Bytes;
@@ -9,17 +10,19 @@ use frames::{
 };
 use serde::{Deserialize, Serialize};
 use types::{
-    codec,
     id::{Incarnation, StoreId},
     io::Stop,
     link::LinkOverride,
+    release::OtherRelease,
     settings::{SettingError, Settings},
     store::{Change, Command, CommandResult},
     time::{StoreClock, VirtualTime},
 };
 
-pub(crate) use self::regions::MAX_SAVED_REGIONS;
-pub use self::regions::SavedRegion;
+#[cfg(test)]
+pub(crate) use self::format::implied_settings;
+pub use self::{format::SAVED_VERSION, regions::SavedRegion};
+pub(crate) use self::{format::serialize_hashed_settings, regions::MAX_SAVED_REGIONS};
 use crate::{
     admin_tracker::RequestStart, id_allocator::IdAllocator, recording::MAX_INSTANT,
     workload::WorkloadPlan,
@@ -30,6 +33,8 @@ use crate::{
 pub struct SavedCluster {
     /// The number of the recording segment that was in progress.
     pub segment: u32,
+    #[serde(serialize_with = "format::serialize_by_name")]
+    #[serde(deserialize_with = "format::deserialize_by_name")]
     pub settings: Settings,
     /// The workload that simulated clients run, if any.
     pub workload: Option<WorkloadPlan>,
@@ -97,8 +102,8 @@ pub enum SavedProcessState {
 pub enum SavedError {
     #[error("this is not a saved cluster")]
     NotACluster,
-    #[error("{}", version_mismatch_message("saved", "format", *found, *known))]
-    OtherVersion { found: u32, known: u32 },
+    #[error(transparent)]
+    OtherRelease(#[from] OtherRelease),
     #[error("the saved cluster cannot be read: {reason}")]
     Malformed { reason: String },
     #[error(transparent)]
@@ -106,16 +111,6 @@ pub enum SavedError {
     #[error("the saved cluster is inconsistent: {reason}")]
     Inconsistent { reason: String },
 }
-
-/// The error text for data from another version. `kind` is "format" or "engine".
-pub(crate) fn version_mismatch_message(action: &str, kind: &str, found: u32, known: u32) -> String {
-    let (age, advice) =
-        if found > known { ("a newer", "; reload the page to update") } else { ("an older", "") };
-    format!("{action} by {age} playground version ({kind} {found}, expected {known}){advice}")
-}
-
-/// The version of the encoding of [`SavedCluster`].
-pub const SAVED_VERSION: u32 = 12;
 
 /// The maximum length of [`SavedCluster::pending_admin`].
 pub(crate) const MAX_PENDING_ADMIN: usize = 16;
@@ -130,8 +125,6 @@ const MAX_COUNTER_VALUE: u64 = 1 << 40;
 
 /// The largest store ID.
 pub(crate) const MAX_STORE_ID: u64 = MAX_COUNTER_VALUE;
-
-const MAGIC: [u8; 4] = *b"RPsv";
 
 impl SavedCluster {
     /// Returns the state of a cluster that has never run.
@@ -164,30 +157,6 @@ impl SavedCluster {
             regions: Vec::new(),
             incidents: Vec::new(),
         }
-    }
-
-    #[must_use]
-    pub fn encode(&self) -> Vec<u8> {
-        let mut bytes = MAGIC.to_vec();
-        bytes.extend_from_slice(&SAVED_VERSION.to_le_bytes());
-        bytes.extend_from_slice(&codec::encode(self));
-        bytes
-    }
-
-    /// Decodes and validates the output of [`SavedCluster::encode`].
-    pub fn decode(bytes: &[u8]) -> Result<Self, SavedError> {
-        let (head, rest) = bytes.split_at_checked(8).ok_or(SavedError::NotACluster)?;
-        if head[..4] != MAGIC {
-            return Err(SavedError::NotACluster);
-        }
-        let found = u32::from_le_bytes([head[4], head[5], head[6], head[7]]);
-        if found != SAVED_VERSION {
-            return Err(SavedError::OtherVersion { found, known: SAVED_VERSION });
-        }
-        let saved: Self = codec::decode(rest)
-            .map_err(|error| SavedError::Malformed { reason: error.to_string() })?;
-        saved.check()?;
-        Ok(saved)
     }
 
     /// Whether the store count is valid, a scheduler exists if and only if it is enabled, and all
@@ -347,16 +316,23 @@ mod tests {
     #[test]
     fn decode_rejects_unknown_format_or_truncated_bytes() {
         assert_eq!(SavedCluster::decode(b"{}"), Err(SavedError::NotACluster));
-        let text = |found| version_mismatch_message("saved", "format", found, 7);
-        assert_eq!(text(6), "saved by an older playground version (format 6, expected 7)");
-        assert!(text(8).ends_with("(format 8, expected 7); reload the page to update"));
         let mut bytes = SavedCluster::fresh(Settings::default(), None).encode();
-        bytes[4] = 1;
-        let other = SavedError::OtherVersion { found: 1, known: SAVED_VERSION };
-        assert_eq!(SavedCluster::decode(&bytes), Err(other));
+        for (version, release) in [(11, OtherRelease::Older), (200, OtherRelease::Newer)] {
+            bytes[4] = version;
+            assert_eq!(SavedCluster::decode(&bytes), Err(release.into()));
+        }
         bytes[4] = SAVED_VERSION.to_le_bytes()[0];
         bytes.truncate(20);
         assert!(matches!(SavedCluster::decode(&bytes), Err(SavedError::Malformed { .. })));
+    }
+
+    #[test]
+    fn unknown_setting_is_from_newer_release() {
+        let settings = Settings { seed: 7, ..Settings::default() };
+        let mut bytes = SavedCluster::fresh(settings, None).encode();
+        let name = bytes.array_windows().position(|name| name == b"seed").expect("it is named");
+        bytes[name] = b'w';
+        assert_eq!(SavedCluster::decode(&bytes), Err(OtherRelease::Newer.into()));
     }
 
     #[test]

@@ -23,6 +23,7 @@ mod outages;
 mod paper_preset;
 mod planned_crashes;
 mod repair;
+mod repetition;
 mod replay;
 mod resume;
 mod rules;

@@ -586,8 +586,8 @@ fn identical_operations_at_one_instant_have_their_own_steps() {
     submit_put(&mut cluster.sim);
     cluster.sim.run_ms(1_000);
     let frame = frame(&mut cluster.sim);
-    let playback = new_playback(&mut cluster.sim);
-    let proposal = |operation| {
+    let mut playback = new_playback(&mut cluster.sim);
+    let mut proposal = |operation| {
         let subject = frame.subject_of(operation);
         let steps = playback.steps(&subject, REGION).expect("no steps");
         assert_eq!(steps.subject, subject);

@@ -146,10 +146,10 @@ fn truncated_recording_is_replayed_up_to_last_complete_chunk() {
 }
 
 #[test]
-fn replay_rejects_engine_version_mismatch() {
+fn replay_trusts_the_hash_and_not_the_version() {
     let mut recording = sample_recording(1);
     recording.segments[0].engine_version = ENGINE_VERSION + 1;
-    assert!(matches!(replay(&recording), Err(Divergence::EngineMismatch { .. })));
+    assert!(replay(&recording).is_ok());
 }
 
 #[test]

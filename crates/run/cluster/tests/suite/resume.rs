@@ -48,8 +48,7 @@ impl Host {
 
 /// Replays a recording to its end, in steps of 700 ms of virtual time.
 fn replay_to_end(recording: Recording) -> Continued {
-    let run = Continuation::new(recording, RuleRegistries::default());
-    let mut run = run.expect("engine version mismatch");
+    let mut run = Continuation::new(recording, RuleRegistries::default());
     loop {
         let (now, end) = run.progress();
         run = run.advance(now.plus(700_000)).expect("replay diverged");

@@ -336,7 +336,7 @@ fn live_stop_event_fires_where_playback_search_stops() {
         playback.seek(Goal::Back).expect("step failed");
         let excerpt = playback.recording_up_to_position().expect("no position");
         let run = Continuation::new(excerpt, RuleRegistries::default());
-        let run = run.and_then(|run| run.advance(found.now));
+        let run = run.advance(found.now);
         let mut run = run.expect("replay diverged").finish();
         let (conductor, host) = (&mut run.conductor, &mut run.host);
         conductor.set_stop_event(Some(until));

@@ -120,6 +120,17 @@ pub struct Frame {
     pub scheduler_commands: Vec<SchedulerCommand>,
     /// The destructive actions and failed checks since the cluster was created, oldest first.
     pub incidents: Vec<Incident>,
+    /// Set if the run is not the recorded one. The caller of the conductor fills this in.
+    pub repetition: Option<Repetition>,
+}
+
+/// A recording that did not replay exactly, so that its actions were repeated at their times.
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Repetition {
+    /// The actions that could not be repeated, oldest first; at most [`MAX_FRAME_OPERATIONS`].
+    pub skipped: Vec<TimedAction>,
+    /// How many more there are.
+    pub more_skipped: usize,
 }
 
 /// How long a lost message stays in [`Frame::lost`], in microseconds of virtual time.

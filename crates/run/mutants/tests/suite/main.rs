@@ -2,7 +2,6 @@
 
 mod crashes;
 mod docs;
-mod fixtures;
 mod live;
 mod merge;
 mod mutation;

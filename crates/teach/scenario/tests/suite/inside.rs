@@ -29,7 +29,7 @@ fn branches_of(id: &str) -> Vec<Branch> {
             run.execute(&Line::try_from(line).expect("invalid line")).expect("the line fails");
         }
         let recording = run.recording().expect("the run has no recording");
-        let playback = Playback::new(recording, RULE_REGISTRIES);
+        let mut playback = Playback::new(recording, RULE_REGISTRIES);
         let steps = playback.steps(&Subject::LatestAction, region).expect("no steps");
         let position = inside.find(&steps.steps).unwrap_or_else(|| {
             let names: Vec<_> =

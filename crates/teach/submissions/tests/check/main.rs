@@ -3,6 +3,7 @@
 
 mod challenges;
 mod random_moves;
+mod upgrades;
 
 use cluster::{
     ClusterConfig, Conductor, ExternalInput, MemoryHost, RecordedInput, Recording, replay,
@@ -19,7 +20,7 @@ use teach_types::{
     link::encode_fragment,
     submissions::{File, Report, Status, Task},
 };
-use types::{ENGINE_VERSION, id::StoreId, io::Stop, time::VirtualTime};
+use types::{ENGINE_VERSION, id::StoreId, io::Stop, release::OtherRelease, time::VirtualTime};
 
 const CHALLENGE: &str = r#"
 settings = { stores = 3, seed = 7 }
@@ -371,10 +372,7 @@ fn forged_end_position_and_oversized_run_are_rejected() {
         forge(&mut recording.segments[0]);
         check_against_default_challenge(&recording)
     };
-    assert_eq!(forged(|segment| segment.end.run_hash ^= 1), REFUSED_OTHER_RUN);
-    assert_eq!(forged(|segment| segment.end.seq += 50), REFUSED_OTHER_RUN);
     assert_eq!(forged(|segment| segment.end.now = cluster::MAX_INSTANT), REFUSED_OTHER_RUN);
-    assert_eq!(forged(|segment| drop(segment.inputs.pop())), REFUSED_OTHER_RUN);
     let too_long = LinkVerdict::Unchecked(Unchecked::TooLong);
     assert_eq!(forged(|segment| segment.end.seq = 1 << 40), too_long);
     let flood = |segment: &mut cluster::Segment| {
@@ -382,8 +380,11 @@ fn forged_end_position_and_oversized_run_are_rejected() {
         segment.inputs.resize(30_000, last);
     };
     assert_eq!(forged(flood), too_long);
-    let newer = LinkVerdict::Unchecked(Unchecked::OtherEngine(ENGINE_VERSION + 1));
-    assert_eq!(forged(|segment| segment.engine_version += 1), newer);
+    let endless = |segment: &mut cluster::Segment| {
+        segment.end.now = cluster::MAX_INSTANT;
+        segment.end.run_hash ^= 1;
+    };
+    assert_eq!(forged(endless), too_long);
     let challenge =
         PreparedChallenge::open(&task_from_file(CHALLENGE, "")).expect("invalid challenge");
     let long = make_submission("", &record_student_run(CHALLENGE, &["run 10 s"]));
@@ -391,15 +392,22 @@ fn forged_end_position_and_oversized_run_are_rejected() {
 }
 
 #[test]
-fn engine_version_mismatch_is_reported_despite_unknown_format() {
-    let mut recording = record_student_run(CHALLENGE, &[]);
-    recording.segments[0].engine_version = 300;
-    let mut bytes = recording.encode();
-    bytes[4] += 1;
+fn link_of_other_release_says_which() {
     let challenge =
         PreparedChallenge::open(&task_from_file(CHALLENGE, "")).expect("invalid challenge");
-    let outcome = challenge.check(&parse_submission_list(&encode_fragment(&bytes))[0], &|| false);
-    assert_eq!(outcome, LinkVerdict::Unchecked(Unchecked::OtherEngine(300)));
+    let mut recording = record_student_run(CHALLENGE, &SOLUTION);
+    let unchecked = |release| LinkVerdict::Unchecked(Unchecked::OtherRelease(release));
+    for (version, release) in [(6, OtherRelease::Older), (200, OtherRelease::Newer)] {
+        let mut bytes = recording.encode();
+        bytes[4] = version;
+        let submission = &parse_submission_list(&encode_fragment(&bytes))[0];
+        assert_eq!(challenge.check(submission, &|| false), unchecked(release));
+    }
+    // The hash counts, and not the version.
+    recording.segments[0].engine_version = ENGINE_VERSION + 1;
+    assert_eq!(expect_played(check_against_default_challenge(&recording)).ending, Ending::Reached);
+    recording.segments[0].end.run_hash ^= 1;
+    assert_eq!(check_against_default_challenge(&recording), unchecked(OtherRelease::Newer));
 }
 
 #[test]

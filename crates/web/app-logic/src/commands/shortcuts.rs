@@ -125,6 +125,7 @@ const fn blocks_shortcuts(overlay: &Overlay) -> bool {
         | Overlay::NewCluster
         | Overlay::Debug
         | Overlay::Search
+        | Overlay::Clusters
         | Overlay::Settings
         | Overlay::Share
         | Overlay::Split

@@ -5,6 +5,7 @@ pub mod caption;
 pub mod challenges;
 pub mod checks;
 pub mod client;
+pub mod clusters;
 pub mod data;
 pub mod embed;
 pub mod events;

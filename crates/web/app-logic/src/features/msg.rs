@@ -9,6 +9,7 @@ use crate::{
         bugs::BugMsg,
         challenges::ChallengeMsg,
         client::ClientMsg,
+        clusters::ClustersMsg,
         embed::HostMsg,
         events::EventsMsg,
         finder::FinderMsg,
@@ -75,6 +76,8 @@ pub enum Msg {
     Message(MessageMsg),
     /// Opens, resets or saves the cluster as a whole.
     Lifecycle(LifecycleMsg),
+    /// Lists or deletes saved clusters.
+    Clusters(ClustersMsg),
     /// Serves the page that embeds this one.
     Host(HostMsg),
     /// Edits or submits the client form.
@@ -154,6 +157,7 @@ msg_from! {
     Player: PlayerMsg;
     Guide: GuideMsg;
     Lifecycle: LifecycleMsg;
+    Clusters: ClustersMsg;
     Host: HostMsg;
     Timeline: TimelineMsg;
     Inspector: InspectorMsg;

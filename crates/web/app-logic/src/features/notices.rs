@@ -1,16 +1,18 @@
 //! The texts of notices, and of errors in the URL.
 
+use frames::{Repetition, TimedAction};
 use i18n::{Key, key, message};
 use protocol::{ReplayError, link::LinkError};
 use types::view::CrashMoment;
 
 use crate::{
+    Page,
     run::{notices::PageNotice, setup::SetupError},
     text::{
         Message, admin,
         variants::{
-            describe_action_error, describe_notice, describe_query_error, describe_setting_error,
-            store_message, with_reason,
+            describe_action, describe_action_error, describe_notice, describe_other_release,
+            describe_query_error, describe_setting_error, store_message, with_reason,
         },
     },
 };
@@ -30,6 +32,10 @@ pub fn describe_page_notice(notice: &PageNotice) -> Vec<Message> {
         PageNotice::NotAllowed => message!("notice-not-allowed"),
         PageNotice::Crashed(store, moment) => store_message(crash_notice_key(*moment), *store),
         PageNotice::TooLong => message!("notice-too-long"),
+        PageNotice::NoRecording(ReplayError::OtherRelease(release))
+        | PageNotice::NoMoment(ReplayError::OtherRelease(release)) => {
+            return vec![message!("notice-other-release"), describe_other_release(*release)];
+        }
         PageNotice::NoRecording(error) => {
             with_reason(key!("notice-no-recording"), &error.to_string())
         }
@@ -51,6 +57,21 @@ pub fn describe_page_notice(notice: &PageNotice) -> Vec<Message> {
         PageNotice::Value(error) => describe_setup_error(error),
     };
     vec![sentence]
+}
+
+/// Says that the displayed run is not the recorded one, and which actions it lacks.
+#[must_use]
+pub fn describe_repetition(page: &Page) -> Option<Vec<Message>> {
+    let Repetition { skipped, more_skipped } = page.session.frame()?.repetition.as_ref()?;
+    let mut sentences = vec![message!("notice-repeated")];
+    for TimedAction { at, action, .. } in skipped {
+        let at = format!("{}.{:03}", at.get() / 1_000_000, at.get() / 1_000 % 1_000);
+        sentences.push(message!("notice-not-repeated", at, action = describe_action(action)));
+    }
+    if *more_skipped > 0 {
+        sentences.push(message!("notice-more-not-repeated", count = *more_skipped));
+    }
+    Some(sentences)
 }
 
 /// Describes an invalid URL parameter.

@@ -38,6 +38,8 @@ pub enum Overlay {
     MoreMenu,
     /// The form for creating a new cluster.
     NewCluster,
+    /// The list of saved clusters.
+    Clusters,
     /// The menu of the settings button.
     SettingsMenu,
     /// The settings of the running cluster.

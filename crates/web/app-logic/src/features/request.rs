@@ -8,7 +8,9 @@
 //! `Request`.
 
 use frames::action::Action;
-use protocol::{OtherRun, Query, ReplayJob, RequestId, Run, challenge::ChallengeVerdict};
+use protocol::{
+    OtherRun, Query, ReplayJob, RequestId, Run, ToConductor, challenge::ChallengeVerdict,
+};
 use types::{
     id::{RegionId, StoreId},
     time::VirtualTime,
@@ -53,6 +55,8 @@ pub(crate) enum Request {
     Pause,
     /// Reads from the displayed cluster. The purpose decides which feature gets the answer.
     Query(Purpose, Query),
+    /// Lists or deletes saved clusters, which needs no open one.
+    Storage(ToConductor),
     /// Starts a job of the replay worker. It replaces a pending job with the same purpose.
     Job(Purpose, ReplayJob),
     /// Ignores the answers to the pending requests with this purpose.

@@ -15,6 +15,7 @@ use crate::{
         challenges::ChallengeMsg,
         checks,
         client::ClientMsg,
+        clusters::ClustersMsg,
         embed::HostMsg,
         guide::GuideMsg,
         inspector::InspectorMsg,
@@ -44,9 +45,8 @@ impl Model {
             FromConductor::Opened { cluster, disks, resumed } => {
                 self.on_opened(cluster, disks, resumed);
             }
-            FromConductor::StorageFull(usage) => {
-                session.storage.full = usage.map(|usage| (usage, None));
-            }
+            FromConductor::StorageFull(usage) => session.storage.full = usage,
+            FromConductor::Clusters(list) => self.request(ClustersMsg::Listed(list)),
             FromConductor::OpenElsewhere => opening::on_open_elsewhere(session),
             FromConductor::TakenOver => {
                 session.phase = Phase::TakenOver;
@@ -80,10 +80,10 @@ impl Model {
             }
             FromConductor::ScriptAt(at) => session.on_script_progress(at),
             FromConductor::Notice(Notice::CannotOpen(error)) => {
-                session.phase = Phase::CannotOpen(error);
+                opening::on_unavailable(session, Phase::CannotOpen(error));
             }
             FromConductor::Notice(Notice::StorageDeleted) => session.report_deleted_storage(),
-            FromConductor::Notice(notice @ Notice::SavedByOtherEngine { .. }) => {
+            FromConductor::Notice(notice @ Notice::SavedByOtherRelease(_)) => {
                 // That is why the cluster was not found.
                 session.withdraw(&Notice::StorageDeleted);
                 session.notify(PageNotice::Notice(notice));

@@ -3,6 +3,7 @@
 use crate::{
     Model, Msg, Overlay, Page,
     features::{
+        clusters::ClustersMsg,
         finder::FinderMsg,
         inspector::InspectorMsg,
         layer::{Layer, top_layer},
@@ -58,6 +59,7 @@ impl Model {
             Msg::Challenge(msg) => page.attempt.update(msg, context, requests),
             Msg::Client(msg) => page.client.update(msg, context, requests),
             Msg::Settings(msg) => page.settings.update(msg, context, requests),
+            Msg::Clusters(msg) => page.clusters.update(msg, context, requests),
             Msg::Course(msg) => page.course.update(msg, context, requests),
             Msg::Events(msg) => page.events.update(msg, context, requests),
             Msg::Finder(msg) => page.finder.update(msg, context, requests),
@@ -111,6 +113,7 @@ impl Model {
         }
         match overlay {
             Overlay::NewCluster | Overlay::Settings => self.request(SettingsMsg::Clear),
+            Overlay::Clusters => self.request(ClustersMsg::Refresh),
             Overlay::Split => self.request(RegionMsg::Reset),
             Overlay::Search => self.request(SearchMsg::Reset),
             Overlay::Finder => self.request(FinderMsg::Refresh),

@@ -1,7 +1,7 @@
 //! Starts the conductor, and opens, resets and leaves its cluster.
 
 use frames::action::Action;
-use protocol::{ClusterName, DiskKind, Query, ToConductor};
+use protocol::{ClusterName, DiskKind, Query};
 use types::settings::Settings;
 
 use crate::{
@@ -70,18 +70,6 @@ impl Model {
             LifecycleMsg::Reload => {
                 session.storage.is_abandoned = true;
                 session.effects.extend([Effect::StopWorker, Effect::Reload]);
-            }
-            LifecycleMsg::Choose(cluster) => {
-                if let Some((_, chosen)) = &mut session.storage.full {
-                    *chosen = cluster;
-                }
-            }
-            LifecycleMsg::Delete => {
-                if let Some(cluster) =
-                    session.storage.full.as_mut().and_then(|(_, chosen)| chosen.take())
-                {
-                    session.send(ToConductor::Delete(cluster));
-                }
             }
             LifecycleMsg::SaveRecording => {
                 *overlay = None;

@@ -31,6 +31,7 @@ impl Model {
             }
             Request::Run(run) => session.run(run),
             Request::Query(purpose, query) => session.query(purpose, query),
+            Request::Storage(message) => session.send(message),
             Request::Job(purpose, job) => {
                 session.queries.discard(&purpose);
                 session.start_job(purpose, job);

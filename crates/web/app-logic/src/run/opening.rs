@@ -57,9 +57,6 @@ pub enum Opening {
     Replaying,
     /// The replay worker is bringing an embed's figure to its first position.
     LoadingFigure,
-    /// A copy is in use, but may still be replaying its history. The page cannot wait for the end,
-    /// because a copy without a history reports none.
-    CatchingUp,
     Ready,
 }
 
@@ -69,7 +66,7 @@ pub enum Origin {
     /// A saved cluster, or else a new one with the URL's settings.
     #[default]
     Cluster,
-    /// The recording of a saved copy, which the conductor loads itself.
+    /// A saved copy, which the conductor loads itself.
     Copy,
     /// Unknown until this effect has fetched a file.
     Download(Effect),
@@ -136,7 +133,7 @@ pub(crate) struct DeferredAction {
 impl Opening {
     /// Whether the cluster has reached its origin, and is the user's to change.
     pub const fn is_ready(self) -> bool {
-        matches!(self, Self::CatchingUp | Self::Ready)
+        matches!(self, Self::Ready)
     }
 }
 
@@ -158,7 +155,9 @@ impl Origin {
     }
 
     fn of_link(payload: Vec<u8>, session: &Session) -> Self {
-        if prefers_figure(session) && LinkPayload::decode(&payload).figure.is_some() {
+        if prefers_figure(session)
+            && LinkPayload::decode(&payload).is_ok_and(|link| link.figure.is_some())
+        {
             return Self::Figure(OtherRun::Recording(payload));
         }
         Self::Recording(payload)
@@ -257,7 +256,7 @@ pub(crate) fn open(session: &mut Session, take_over: bool) {
         }
         (Some(Resumed::Moves), _) => session.saved_moves.clone().map(|run| run.recording),
         (Some(Resumed::UnsavedCopy(recording)), _) => Some(recording.clone()),
-        (None, Origin::Recording(payload)) => Some(LinkPayload::decode(payload).recording),
+        (None, Origin::Recording(payload)) => Some(payload.clone()),
         (None, _) => None,
     };
     session.send(ToConductor::Open {
@@ -276,7 +275,9 @@ fn starts_paused(session: &Session) -> bool {
 }
 
 fn show_replay_progress(session: &mut Session) {
-    let replays = session.origin.is_foreign() || session.resumed == Some(Resumed::Moves);
+    let replays = session.origin.is_foreign()
+        || session.origin == Origin::Copy
+        || session.resumed == Some(Resumed::Moves);
     if replays && !session.is_opening_run() {
         session.queries.add(Purpose::OpenRun);
     }
@@ -332,22 +333,29 @@ pub(crate) fn on_recording(session: &mut Session, result: Result<Vec<u8>, FetchE
             session.stop_opening_run();
             session.open_run(OtherRun::Recording(recording), Source::Shared);
         }
-        Err(error) => abandon_recording(session, error.to_string()),
+        Err(error) => {
+            abandon_recording(session, ReplayError::Recording { reason: error.to_string() })
+        }
     }
     if session.setup.embed {
         open(session, false);
     }
 }
 
-/// Another tab has the cluster. An embed tries its next one. A page that only plays a run, such as
-/// a share link, makes do with a cluster in memory.
+/// Another tab has the cluster. An embed tries its next one.
 pub(crate) fn on_open_elsewhere(session: &mut Session) {
     if session.address.advance_embed_slot() {
         return session.restart_worker();
     }
+    on_unavailable(session, Phase::Elsewhere);
+}
+
+/// Blocks the page with `phase`. A page that only plays a run, such as a share link, makes do with
+/// a cluster in memory instead.
+pub(crate) fn on_unavailable(session: &mut Session, phase: Phase) {
     let is_saved = session.origin == Origin::Copy || !session.is_simulated();
     if session.deferred.run.is_none() || !is_saved {
-        session.phase = Phase::Elsewhere;
+        session.phase = phase;
         return;
     }
     session.address.simulated = Some(true);
@@ -364,10 +372,7 @@ pub(crate) fn on_opened(session: &mut Session) {
     session.challenge = Standing::default();
     match session.origin.clone() {
         Origin::Lesson { .. } => session.carry_over_speed(),
-        Origin::Copy => {
-            start(session);
-            session.opening = Opening::CatchingUp;
-        }
+        Origin::Copy => session.opening = Opening::Replaying,
         Origin::Recording(_) => session.opening = Opening::Replaying,
         _ if session.resumed.is_some() => session.opening = Opening::Replaying,
         Origin::Script(ScenarioScript { lines, sequel, line_numbers, .. }) => {
@@ -388,22 +393,16 @@ pub(crate) fn on_script_finished(session: &mut Session, result: Result<(), Scrip
     match (&session.origin, result) {
         // The lesson worker handles the result.
         (Origin::Lesson { .. }, _) => return,
-        (Origin::Copy, _) => {
-            session.opening = Opening::Ready;
-            if session.deferred.restored.is_none_or(|restored| !restored.is_paused) {
-                session.run(Run::Play);
-            }
-        }
         // A script reports again when it passes the scenario's first stage.
         (Origin::Script(_), Ok(())) if session.opening.is_ready() => {}
         (_, Ok(())) => {
             session.stop_opening_run();
         }
         (_, Err(error)) if session.is_replaying_moves() => {
-            return abandon_moves(session, error.to_string());
+            return abandon_moves(session, replay_error(error));
         }
         (origin, Err(error)) if origin.is_foreign() => {
-            abandon_recording(session, error.to_string());
+            abandon_recording(session, replay_error(error));
         }
         (_, Err(error)) => {
             // The goal depends on the rest of the script.
@@ -414,6 +413,13 @@ pub(crate) fn on_script_finished(session: &mut Session, result: Result<(), Scrip
     }
     if !session.opening.is_ready() {
         start(session);
+    }
+}
+
+fn replay_error(failure: ScriptFailure) -> ReplayError {
+    match failure {
+        ScriptFailure::Replay(error) => error,
+        other => ReplayError::Recording { reason: other.to_string() },
     }
 }
 
@@ -480,7 +486,8 @@ fn start(session: &mut Session) {
         None => Run::Play,
     };
     // Any other cluster has been running since it opened.
-    let may_replay = session.setup.embed || matches!(session.setup.content, Content::Challenge(_));
+    let may_replay = session.setup.embed
+        || matches!(session.setup.content, Content::Challenge(_) | Content::Copy);
     if run != Run::Play || may_replay || starts_paused(session) {
         session.run_when_visible(run);
     }
@@ -524,10 +531,10 @@ pub(crate) fn continue_embed(session: &mut Session, recording: Vec<u8>) {
 /// A store in a recorded run may have crashed the worker, so the cluster opens without that run.
 pub(crate) fn on_worker_exit(session: &mut Session, error: String) {
     if session.is_replaying_moves() {
-        return abandon_moves(session, error);
+        return abandon_moves(session, ReplayError::Recording { reason: error });
     }
     if session.origin.is_foreign() && !session.opening.is_ready() {
-        abandon_recording(session, error);
+        abandon_recording(session, ReplayError::Recording { reason: error });
         return session.restart_worker();
     }
     match session.phase {
@@ -539,20 +546,20 @@ pub(crate) fn on_worker_exit(session: &mut Session, error: String) {
 }
 
 /// Starts the challenge from its beginning, because its saved run cannot be replayed.
-fn abandon_moves(session: &mut Session, reason: String) {
+fn abandon_moves(session: &mut Session, error: ReplayError) {
     session.saved_moves = None;
     session.deferred.restored = None;
     session.changes.push(SessionChange::MovesLost);
-    session.notify(PageNotice::NoRecording(ReplayError::Recording { reason }));
+    session.notify(PageNotice::NoRecording(error));
     resume(session, None);
 }
 
 /// Reports a recording that cannot be loaded or replayed, and drops the goal that is about it.
-fn abandon_recording(session: &mut Session, reason: String) {
+fn abandon_recording(session: &mut Session, error: ReplayError) {
     if session.origin.is_foreign() {
         session.origin = Origin::Cluster;
     }
     session.goal = None;
     session.stop_opening_run();
-    session.notify(PageNotice::NoRecording(ReplayError::Recording { reason }));
+    session.notify(PageNotice::NoRecording(error));
 }

@@ -1,6 +1,6 @@
 //! Where the cluster is stored, and what the user would lose with the page.
 
-use protocol::{ClusterName, DiskKind, Notice, StorageUse};
+use protocol::{DiskKind, Notice, StorageUse};
 
 use crate::run::{Content, Origin, Session, notices::PageNotice, opening::Resumed};
 
@@ -11,9 +11,8 @@ pub struct Storage {
     pub disks: Option<DiskKind>,
     /// Whether the cluster was restored from an earlier visit rather than newly created.
     pub resumed: bool,
-    /// Set while browser storage is full: the storage usage, and the cluster that the user is about
-    /// to delete, if any.
-    pub full: Option<(StorageUse, Option<ClusterName>)>,
+    /// Set while browser storage is full.
+    pub full: Option<StorageUse>,
     /// Whether the user has agreed to a reload that deletes unsaved data.
     pub(crate) is_abandoned: bool,
 }

@@ -12,6 +12,7 @@ use types::{
     id::{RegionId, StoreId},
     io::Stop,
     raft::{EntryKind, MessageKind, Preset, Role},
+    release::OtherRelease,
     replica_read::NotReady,
     settings::{ElectionWarning, SettingError},
     store::{BusyReason, Change, Command, ReplyError},
@@ -413,10 +414,16 @@ pub fn describe_query_error(error: &QueryError) -> Message {
 pub fn describe_open_error(error: &OpenError) -> Message {
     match error {
         OpenError::Settings(error) => describe_setting_error(error),
-        OpenError::Newer { reason } => with_reason(key!("open-newer"), reason),
-        OpenError::Older { reason } => with_reason(key!("open-older"), reason),
+        OpenError::OtherRelease(release) => describe_other_release(*release),
         OpenError::Corrupt { reason } => with_reason(key!("open-corrupt"), reason),
         OpenError::Browser { reason } => with_reason(key!("open-browser"), reason),
+    }
+}
+
+pub(crate) fn describe_other_release(release: OtherRelease) -> Message {
+    match release {
+        OtherRelease::Older => message!("open-older"),
+        OtherRelease::Newer => message!("open-newer"),
     }
 }
 
@@ -425,9 +432,9 @@ pub(crate) fn describe_notice(notice: &Notice) -> Vec<Message> {
     match notice {
         Notice::CannotOpen(error) => vec![describe_open_error(error)],
         Notice::StorageFailed { .. } => vec![message!("notice-storage-failed")],
-        Notice::SavedByOtherEngine { engine } => {
-            vec![message!("notice-other-engine", engine = u64::from(*engine))]
-        }
+        Notice::SavedByOtherRelease(OtherRelease::Older) => vec![message!("notice-older-cluster")],
+        Notice::SavedByOtherRelease(OtherRelease::Newer) => vec![message!("notice-newer-cluster")],
+        Notice::SameName => vec![message!("notice-same-name")],
         Notice::StorageDeleted => vec![message!("notice-storage-deleted")],
         Notice::DiskLocked => vec![message!("notice-storage-locked")],
         Notice::StoreStopped { store, stop } => {

@@ -6,6 +6,7 @@ use yew::prelude::*;
 use crate::{
     features::{
         caption::Caption,
+        notices::RepetitionNote,
         playback::{PlaybackBar, RunHeading},
         regions::RegionBar,
         stage::Stage,
@@ -33,6 +34,7 @@ pub(super) fn ClusterArea(props: &ClusterAreaProps) -> Html {
             if !is_lesson {
                 <Caption />
             }
+            <RepetitionNote />
             <RegionBar />
             <div class="cluster-area__view">
                 <Stage />

@@ -8,7 +8,12 @@ use cluster::SavedCluster;
 use protocol::Notice;
 use wasm_bindgen_futures::spawn_local;
 
-use super::{cluster_db::Chunk, live::Live, send_notice};
+use super::{
+    cluster_db::{Chunk, Update},
+    copy_disks::{Disks, changed_rows},
+    live::Live,
+    send_notice,
+};
 use crate::disk::DiskError;
 
 /// Minimum interval between saves, in real microseconds.
@@ -27,6 +32,10 @@ pub(super) struct Autosave {
     next_chunk_seq: u32,
     /// Chunks not yet known to be saved, oldest first. Without a database, this holds all chunks.
     pub(super) chunks: VecDeque<Chunk>,
+    /// The disks of a copy, as they were last saved.
+    pub(super) saved_disks: Disks,
+    /// Those that the latest save has tried to write.
+    saving_disks: Disks,
     is_requested: bool,
     busy: bool,
     /// Earliest time of the next save, in real microseconds.
@@ -128,18 +137,29 @@ impl Live {
         let Some(db) = self.handle.writable_db().cloned() else {
             return;
         };
-        let autosave = &mut self.autosave;
-        autosave.busy = true;
-        let chunks = autosave.chunks.clone();
+        self.autosave.busy = true;
+        let (update, disks) = self.unsaved_changes(saved);
+        self.autosave.saving_disks = disks;
         let host = self.host.clone();
         spawn_local(async move {
-            let result = db.save(&saved, &chunks).await;
+            let result = db.save(&update).await;
             let Some(host) = host.upgrade() else { return };
             if result == Err(DiskError::NoDatabase) {
-                return host.replace_deleted_cluster(saved.settings).await;
+                return host.replace_deleted_cluster(update.saved.settings).await;
             }
-            host.with_live(|live| live.on_save_finished(&result, chunks.len()));
+            host.with_live(|live| live.on_save_finished(&result, update.chunks.len()));
         });
+    }
+
+    /// Returns what the database lacks, and the disks that it has afterward.
+    pub(super) fn unsaved_changes(&self, saved: SavedCluster) -> (Update, Disks) {
+        let mut disks = Disks::new();
+        if self.is_simulated {
+            disks.extend(self.memory.disks().map(|(store, disk)| (store, disk.clone())));
+        }
+        let chunks = self.autosave.chunks.iter().cloned().collect();
+        let rows = changed_rows(&self.autosave.saved_disks, &disks);
+        (Update { chunks, rows, ..saved.into() }, disks)
     }
 
     fn on_save_finished(&mut self, result: &Result<(), DiskError>, chunks: usize) {
@@ -148,6 +168,7 @@ impl Live {
         match result {
             Ok(()) => {
                 autosave.chunks.drain(..chunks);
+                autosave.saved_disks = std::mem::take(&mut autosave.saving_disks);
                 autosave.reported_error = None;
                 self.set_storage_full(None, false);
             }
@@ -179,8 +200,12 @@ impl Live {
     pub(super) async fn save_before_handover(&mut self) {
         self.flush_chunk();
         if let Some(db) = self.handle.writable_db() {
-            let result = db.save(&self.conductor.saved_state(), &self.autosave.chunks).await;
-            if let Err(error) = result {
+            let (mut update, disks) = self.unsaved_changes(self.conductor.saved_state());
+            if self.autosave.busy {
+                // The save in progress may or may not succeed.
+                update.rows.extend(changed_rows(&self.autosave.saving_disks, &disks));
+            }
+            if let Err(error) = db.save(&update).await {
                 port::log_error(&format!("the cluster was not saved: {error}"));
             }
         }

@@ -1,10 +1,6 @@
-//! The conductor's own database: the saved cluster and its recording.
+//! The conductor's own database: the saved cluster, its recording, and the disks of a copy.
 
-use std::{
-    cell::RefCell,
-    collections::{BTreeMap, VecDeque},
-    rc::Rc,
-};
+use std::{cell::RefCell, collections::BTreeMap, rc::Rc};
 
 use bytes::Bytes;
 use cluster::{SavedCluster, SavedError};
@@ -13,15 +9,23 @@ use idb::{ObjectStore, Query, Request};
 use js_sys::{Array, Uint8Array};
 use protocol::OpenError;
 use serde::{Deserialize, Serialize};
+use types::{
+    codec,
+    disk::{DiskImage, Row},
+    id::StoreId,
+};
 use wasm_bindgen::{JsCast, JsValue};
 
-use crate::disk::{self, Database, DiskError, read_result_array};
+use super::copy_disks::RowChange;
+use crate::disk::{self, Database, DiskError, Transaction, read_result_array};
 
 /// The version of this database's schema.
-const SCHEMA_VERSION: u32 = 1;
+const SCHEMA_VERSION: u32 = 2;
 const CLUSTER_TABLE: &str = "cluster";
 const RECORDING_TABLE: &str = "recording";
-const TABLES: [&str; 2] = [CLUSTER_TABLE, RECORDING_TABLE];
+/// The rows of all disks of a copy, keyed by store and encoded row key.
+const DISKS_TABLE: &str = "disks";
+const TABLES: [&str; 3] = [CLUSTER_TABLE, RECORDING_TABLE, DISKS_TABLE];
 /// Key of the saved cluster in [`CLUSTER_TABLE`].
 const SAVED_KEY: &str = "saved";
 /// Key of a tombstone in [`CLUSTER_TABLE`]. It indicates that the cluster was deleted
@@ -53,6 +57,38 @@ struct ClusterRow {
     /// The encoded [`SavedCluster`].
     #[serde(with = "serde_bytes")]
     bytes: Vec<u8>,
+    #[serde(default)]
+    is_unopened: bool,
+    #[serde(default)]
+    origin: Option<String>,
+}
+
+/// A saved cluster, as it was loaded.
+pub(crate) struct Loaded {
+    pub(crate) saved: SavedCluster,
+    /// Whether no conductor has run the cluster since it was made from another run.
+    pub(crate) is_unopened: bool,
+    /// The [`Loaded::fingerprint`] of the original that the cluster was imported from.
+    pub(crate) origin: Option<String>,
+    /// Identifies the database and its contents. It changes whenever the cluster is opened.
+    pub(crate) fingerprint: String,
+}
+
+/// What one transaction writes.
+pub(crate) struct Update {
+    pub(crate) saved: SavedCluster,
+    /// The chunks to append to the recording.
+    pub(crate) chunks: Vec<Chunk>,
+    /// The changes to the disks of a copy.
+    pub(crate) rows: Vec<RowChange>,
+    /// See [`Loaded::is_unopened`].
+    pub(crate) is_unopened: bool,
+}
+
+impl From<SavedCluster> for Update {
+    fn from(saved: SavedCluster) -> Self {
+        Self { saved, chunks: Vec::new(), rows: Vec::new(), is_unopened: false }
+    }
 }
 
 /// The part of a [`ClusterRow`] that shows whether another tab has taken over.
@@ -69,16 +105,33 @@ pub(crate) struct ClusterDb {
     /// Held for a write and its retry. Otherwise, a retried save could undo a reset, or complete
     /// after the next cluster has started.
     writing: Mutex<()>,
+    /// See [`Loaded::origin`]. It is saved with the cluster, also after a reset.
+    pub(crate) origin: RefCell<Option<String>>,
 }
 
 impl ClusterDb {
     pub(crate) async fn open(name: &str) -> Result<Self, DiskError> {
-        let database = Database::open_or_create(name, SCHEMA_VERSION, &TABLES).await?;
-        Ok(Self {
+        Ok(Self::new(name, Database::open_or_create(name, SCHEMA_VERSION, &TABLES).await?))
+    }
+
+    /// Opens the database for reading, without creating or upgrading it.
+    pub(crate) async fn open_unchanged(name: &str) -> Result<Self, DiskError> {
+        let database = Database::open(name).await?;
+        match database.version() {
+            found if found > SCHEMA_VERSION => {
+                Err(DiskError::Newer { found, known: SCHEMA_VERSION })
+            }
+            _ => Ok(Self::new(name, database)),
+        }
+    }
+
+    fn new(name: &str, database: Database) -> Self {
+        Self {
             name: name.to_owned(),
             database: RefCell::new(Rc::new(database)),
             writing: Mutex::new(()),
-        })
+            origin: RefCell::default(),
+        }
     }
 
     fn database(&self) -> Rc<Database> {
@@ -94,7 +147,7 @@ impl ClusterDb {
     }
 
     /// Loads the saved cluster, or returns `None` if there is none.
-    pub(crate) async fn load(&self) -> Result<Option<SavedCluster>, OpenError> {
+    pub(crate) async fn load(&self) -> Result<Option<Loaded>, OpenError> {
         let row = self.get_row(SAVED_KEY).await?;
         if row.is_undefined() {
             return Ok(None);
@@ -102,18 +155,13 @@ impl ClusterDb {
         let row: ClusterRow = serde_wasm_bindgen::from_value(row).map_err(|_| {
             OpenError::Corrupt { reason: "the saved cluster has no data".to_owned() }
         })?;
-        match SavedCluster::decode(&row.bytes) {
-            Ok(saved) => Ok(Some(saved)),
-            Err(error @ SavedError::OtherVersion { found, known }) => {
-                let reason = error.to_string();
-                if found > known {
-                    Err(OpenError::Newer { reason })
-                } else {
-                    Err(OpenError::Older { reason })
-                }
-            }
-            Err(error) => Err(OpenError::Corrupt { reason: error.to_string() }),
-        }
+        self.origin.replace(row.origin.clone());
+        let saved = SavedCluster::decode(&row.bytes).map_err(|error| match error {
+            SavedError::OtherRelease(release) => release.into(),
+            error => OpenError::Corrupt { reason: error.to_string() },
+        })?;
+        let fingerprint = format!("{}@{:016x}", self.name, codec::hash(&row.bytes));
+        Ok(Some(Loaded { saved, is_unopened: row.is_unopened, origin: row.origin, fingerprint }))
     }
 
     /// Returns whether the cluster has a tombstone. Its disks may not have been wiped yet.
@@ -131,111 +179,128 @@ impl ClusterDb {
         request.result().map_err(|error| to_read_error(&error))
     }
 
-    /// Saves the cluster and appends chunks to the recording in one transaction. Fails if a later
-    /// segment is already saved, which means that another tab took over while this one was stalled.
-    /// Returns [`DiskError::NoDatabase`] if the database has been deleted.
-    pub(crate) async fn save(
-        &self,
-        saved: &SavedCluster,
-        chunks: &VecDeque<Chunk>,
-    ) -> Result<(), DiskError> {
+    /// Writes `update` in one transaction. Fails if a later segment is already saved, which means
+    /// that another tab took over while this one was stalled. Returns [`DiskError::NoDatabase`] if
+    /// the database has been deleted.
+    pub(crate) async fn save(&self, update: &Update) -> Result<(), DiskError> {
         let _writing = self.writing.lock().await;
-        if self.try_save(saved, chunks).await.is_ok() {
+        if self.try_save(update).await.is_ok() {
             return Ok(());
         }
         // Never create the database here, because it would describe disks that no longer exist.
         let database = Database::open(&self.name).await?;
         self.database.replace(Rc::new(database));
-        self.try_save(saved, chunks).await
+        self.try_save(update).await
     }
 
-    async fn try_save(
-        &self,
-        saved: &SavedCluster,
-        chunks: &VecDeque<Chunk>,
-    ) -> Result<(), DiskError> {
+    async fn try_save(&self, update: &Update) -> Result<(), DiskError> {
         let transaction = self.database().begin_write(&TABLES)?;
-        let row = encode_cluster_row(saved);
         let last_row = transaction
             .table(CLUSTER_TABLE)?
             .get(Query::Key(JsValue::from_str(SAVED_KEY)))
             .map_err(|error| to_save_error(&error))?
             .await
             .map_err(|error| to_save_error(&error))?;
-        if last_row.and_then(decode_segment_number) > Some(saved.segment) {
+        if last_row.and_then(decode_segment_number) > Some(update.saved.segment) {
             transaction.abort();
             return Err(DiskError::Refused {
                 what: "save the cluster",
                 reason: "another tab took it over".to_owned(),
             });
         }
-        transaction.issue_requests(|| {
-            transaction
-                .table(CLUSTER_TABLE)?
-                .put(&row, Some(&JsValue::from_str(SAVED_KEY)))
-                .map_err(|error| to_save_error(&error))?;
-            put_chunks(&transaction.table(RECORDING_TABLE)?, chunks)
-        })?;
+        transaction.issue_requests(|| self.put_update(&transaction, update))?;
         transaction.wait_for_commit().await
     }
 
-    /// Saves a new cluster and its recording, replacing any existing data.
-    pub(crate) async fn create(
-        &self,
-        saved: &SavedCluster,
-        run: &[Chunk],
-    ) -> Result<(), DiskError> {
-        self.replace_all(Some((SAVED_KEY, &encode_cluster_row(saved))), run).await
+    fn put_update(&self, transaction: &Transaction, update: &Update) -> Result<(), DiskError> {
+        let row = ClusterRow {
+            segment: update.saved.segment,
+            now_us: update.saved.now.get(),
+            bytes: update.saved.encode(),
+            is_unopened: update.is_unopened,
+            origin: self.origin.borrow().clone(),
+        };
+        let row = serde_wasm_bindgen::to_value(&row).expect("virtual time stays below 2^53");
+        put(&transaction.table(CLUSTER_TABLE)?, &SAVED_KEY.into(), &row)?;
+        let recording = transaction.table(RECORDING_TABLE)?;
+        for chunk in &update.chunks {
+            let key = Array::of2(&JsValue::from(chunk.segment), &JsValue::from(chunk.seq));
+            put(&recording, &key, &Uint8Array::from(chunk.bytes.as_ref()))?;
+        }
+        let disks = transaction.table(DISKS_TABLE)?;
+        for RowChange { store, key, value } in &update.rows {
+            let place = Uint8Array::from(&codec::encode(&(store, key))[..]);
+            if let Some(value) = value {
+                put(&disks, &place, &Uint8Array::from(&codec::encode(&(store, key, value))[..]))?;
+            } else {
+                disks.delete(Query::Key(place.into())).map_err(|error| to_save_error(&error))?;
+            }
+        }
+        Ok(())
     }
 
-    /// Replaces the saved cluster and its recording with a tombstone.
+    /// Saves a new cluster, replacing any existing data.
+    pub(crate) async fn create(&self, update: &Update) -> Result<(), DiskError> {
+        self.replace_all(&|transaction| self.put_update(transaction, update)).await
+    }
+
+    /// Replaces all data with a tombstone.
     pub(crate) async fn mark_deleted(&self) -> Result<(), DiskError> {
-        match self.replace_all(Some((TOMBSTONE_KEY, &JsValue::TRUE)), &[]).await {
+        let put_tombstone = |transaction: &Transaction| {
+            put(&transaction.table(CLUSTER_TABLE)?, &TOMBSTONE_KEY.into(), &JsValue::TRUE)
+        };
+        match self.replace_all(&put_tombstone).await {
             // There is no space for the tombstone, so only clear the tables. If the disks are not
             // wiped now, the page later asks the user what to do with them.
-            Err(DiskError::Full) => self.replace_all(None, &[]).await,
+            Err(DiskError::Full) => self.replace_all(&|_| Ok(())).await,
             result => result,
         }
     }
 
-    /// Clears both tables, then writes `chunks` and an optional row of [`CLUSTER_TABLE`].
-    async fn replace_all(
-        &self,
-        row: Option<(&str, &JsValue)>,
-        chunks: &[Chunk],
-    ) -> Result<(), DiskError> {
+    /// Clears all tables, and lets `write` add to the same transaction.
+    async fn replace_all(&self, write: &Write<'_>) -> Result<(), DiskError> {
         let _writing = self.writing.lock().await;
-        if self.try_replace_all(row, chunks).await.is_ok() {
+        if self.try_replace_all(write).await.is_ok() {
             return Ok(());
         }
         self.reopen().await?;
-        self.try_replace_all(row, chunks).await
+        self.try_replace_all(write).await
     }
 
-    async fn try_replace_all(
-        &self,
-        row: Option<(&str, &JsValue)>,
-        chunks: &[Chunk],
-    ) -> Result<(), DiskError> {
+    async fn try_replace_all(&self, write: &Write<'_>) -> Result<(), DiskError> {
         let transaction = self.database().begin_write(&TABLES)?;
         transaction.issue_requests(|| {
             for table in TABLES {
                 transaction.table(table)?.clear().map_err(|error| to_save_error(&error))?;
             }
-            put_chunks(&transaction.table(RECORDING_TABLE)?, chunks)?;
-            if let Some((key, value)) = row {
-                transaction
-                    .table(CLUSTER_TABLE)?
-                    .put(value, Some(&JsValue::from_str(key)))
-                    .map_err(|error| to_save_error(&error))?;
-            }
-            Ok(())
+            write(&transaction)
         })?;
         transaction.wait_for_commit().await
     }
 
+    /// Reads the disks of a copy.
+    pub(super) async fn load_disks(&self) -> Result<Vec<(StoreId, DiskImage)>, DiskError> {
+        let transaction = self.database().begin_read(&[DISKS_TABLE])?;
+        let table = transaction.table(DISKS_TABLE)?;
+        let request = table.get_all(None, None).map_err(|error| to_read_error(&error))?;
+        transaction.wait_for_commit().await?;
+        let mut disks: BTreeMap<StoreId, DiskImage> = BTreeMap::new();
+        for value in read_result_array(&request)? {
+            let (store, row): (StoreId, Row) =
+                codec::decode(&Uint8Array::new(&value).to_vec()).map_err(|error| {
+                    DiskError::Refused { what: "read the disks", reason: error.to_string() }
+                })?;
+            disks.entry(store).or_default().rows.push(row);
+        }
+        // IndexedDB has sorted the encoded keys, which is another order.
+        for image in disks.values_mut() {
+            image.rows.sort_unstable_by(|a, b| a.key.cmp(&b.key));
+        }
+        Ok(disks.into_iter().collect())
+    }
+
     /// Reads all segments of the recording, merged with the possibly unsaved chunks in `newest`.
-    pub(super) async fn load_recording(&self, newest: &[Chunk]) -> Result<Vec<u8>, DiskError> {
+    pub(crate) async fn load_recording(&self, newest: &[Chunk]) -> Result<Vec<u8>, DiskError> {
         let transaction = self.database().begin_read(&[RECORDING_TABLE])?;
         let table = transaction.table(RECORDING_TABLE)?;
         let key_request = table.get_all_keys(None, None).map_err(|error| to_read_error(&error))?;
@@ -261,22 +326,11 @@ impl ClusterDb {
     }
 }
 
-fn put_chunks<'a>(
-    recording: &ObjectStore,
-    chunks: impl IntoIterator<Item = &'a Chunk>,
-) -> Result<(), DiskError> {
-    for chunk in chunks {
-        let key = Array::of2(&JsValue::from(chunk.segment), &JsValue::from(chunk.seq));
-        recording
-            .put(&Uint8Array::from(chunk.bytes.as_ref()), Some(&key))
-            .map_err(|error| to_save_error(&error))?;
-    }
-    Ok(())
-}
+/// Adds requests to a transaction.
+type Write<'a> = dyn Fn(&Transaction) -> Result<(), DiskError> + 'a;
 
-fn encode_cluster_row(saved: &SavedCluster) -> JsValue {
-    let row = ClusterRow { segment: saved.segment, now_us: saved.now.get(), bytes: saved.encode() };
-    serde_wasm_bindgen::to_value(&row).expect("virtual time stays below 2^53 microseconds")
+fn put(table: &ObjectStore, key: &JsValue, value: &JsValue) -> Result<(), DiskError> {
+    table.put(value, Some(key)).map(drop).map_err(|error| to_save_error(&error))
 }
 
 fn decode_segment_number(row: JsValue) -> Option<u32> {

@@ -1,23 +1,30 @@
 //! Resumes a cluster from a recording. The recording is replayed to its end, and the live cluster
 //! inherits the leader, timers, logs and in-flight messages.
 //!
-//! This is used by embeds with a recording, and each time a copy is opened. It is a separate
+//! This is used by embeds with a recording, and when a copy is first opened. It is a separate
 //! module because few pages need it.
 
 use std::rc::Rc;
 
 use cluster::{
-    Recording, RecordingError,
-    replay::{Continuation, Continued, Divergence},
+    Recording,
+    replay::{self, Continuation, Continued},
 };
+use frames::Repetition;
 use gloo_timers::future::TimeoutFuture;
 use mutants::RULE_REGISTRIES;
-use protocol::{FromConductor, OpenError, Run, ScriptFailure, ToConductor};
-use types::settings::Settings;
+use protocol::{FromConductor, OpenError, ReplayError, Run, ScriptFailure, ToConductor};
 use wasm_bindgen_futures::spawn_local;
 
-use super::{ConductorWorker, PAGE, Phase, live::Live, open::ClusterHandle};
-use crate::disk::DiskError;
+use super::{
+    ConductorWorker, PAGE, Phase,
+    live::Live,
+    open::{ClusterHandle, Fallback, memory_fallback},
+};
+use crate::{
+    disk::DiskError,
+    replay::{decode_run, recording_error},
+};
 
 /// Approximate maximum number of frames sent during the replay.
 const MAX_FRAMES: u64 = 200;
@@ -26,53 +33,73 @@ const MIN_FRAME_INTERVAL_US: u64 = 100_000;
 /// Interval at which the replay yields to handle page messages, in real microseconds.
 const YIELD_INTERVAL_US: u64 = 30_000;
 
-/// Why a recording could not be replayed to its end.
-#[derive(Debug, thiserror::Error)]
-enum ResumeError {
-    #[error(transparent)]
-    Unreadable(#[from] RecordingError),
-    #[error(transparent)]
-    Diverged(#[from] Divergence),
-    #[error("it was canceled")]
-    Canceled,
-}
-
-/// Resumes a cluster from `recording`. If the replay fails and there is no saved cluster to
-/// preserve, falls back to a new cluster with `settings`.
+/// Resumes a cluster from `recording`, or else from `fallback`.
 pub(super) fn resume_from_recording(
     host: Rc<ConductorWorker>,
     handle: Rc<ClusterHandle>,
     recording: Rc<[u8]>,
-    settings: Settings,
+    fallback: Fallback,
 ) {
     spawn_local(async move {
-        handle.notify_opened(false);
-        match replay_to_end(&host, &recording).await {
-            Ok(run) => {
+        match (replay_or_repeat(&host, &handle, &recording, &fallback).await, fallback) {
+            (Ok((run, repetition)), _) => {
                 let mut live = Live::from_replayed_run(&host, Rc::clone(&handle), run);
-                if let Err(error) = live.replace_recording().await {
-                    return host.report_open_failure(handle, error.into());
+                live.repetition = repetition;
+                match live.replace_saved_copy().await {
+                    Ok(()) => {}
+                    Err(error @ DiskError::Full) => {
+                        live.handle = handle.with_disk_kind(memory_fallback(&error));
+                        live.handle.notify_opened(false);
+                    }
+                    Err(error) => return host.report_open_failure(handle, error.into()),
                 }
                 host.enter_live_phase(live);
                 host.with_live(|live| live.notify_script_result(Ok(true)));
             }
-            // Do not fall back: a new cluster would overwrite the saved one.
-            Err(error) if handle.db.is_some() => {
+            (Err(_), Fallback::Disks(data)) => host.restart_from_memory(handle, *data).await,
+            (Err(ReplayError::OtherRelease(release)), Fallback::None) => {
+                host.report_open_failure(handle, release.into());
+            }
+            (Err(error), Fallback::None) => {
                 host.report_open_failure(handle, OpenError::Corrupt { reason: error.to_string() });
             }
-            Err(error) => {
+            (Err(error), Fallback::NewCluster(settings)) => {
                 host.recording.take();
-                host.create_cluster(handle, settings).await;
-                let error = ScriptFailure::Replay(error.to_string());
-                host.with_live(|live| live.notify_script_result(Err(error)));
+                host.create_cluster(handle, *settings).await;
+                host.with_live(|live| live.notify_script_result(Err(ScriptFailure::Replay(error))));
             }
         }
     });
 }
 
-/// Replays a recording to its end, sending frames along the way. The page can cancel the replay.
-async fn replay_to_end(host: &ConductorWorker, recording: &[u8]) -> Result<Continued, ResumeError> {
-    let mut run = Continuation::new(Recording::decode_any(recording)?, RULE_REGISTRIES)?;
+async fn replay_or_repeat(
+    host: &ConductorWorker,
+    handle: &ClusterHandle,
+    bytes: &[u8],
+    fallback: &Fallback,
+) -> Result<(Continued, Option<Repetition>), ReplayError> {
+    let may_cancel = !matches!(fallback, Fallback::None);
+    handle.notify_opened(false);
+    let (mut recording, _) = decode_run(bytes)?;
+    match replay_to_end(host, recording.clone(), may_cancel).await {
+        // Saved disks have the real data, whereas a repetition may end with other data.
+        Err(ReplayError::Diverged { .. }) if !matches!(fallback, Fallback::Disks(_)) => {}
+        result => return Ok((result?, None)),
+    }
+    let last = recording.segments.last_mut().expect("a decoded recording has a segment");
+    let repetition = replay::repeat(last, RULE_REGISTRIES).map_err(recording_error)?;
+    // This makes the page discard the frames of the replay that has diverged.
+    handle.notify_opened(false);
+    Ok((replay_to_end(host, recording, may_cancel).await?, Some(repetition)))
+}
+
+/// Replays a recording to its end, sending frames along the way.
+async fn replay_to_end(
+    host: &ConductorWorker,
+    recording: Recording,
+    may_cancel: bool,
+) -> Result<Continued, ReplayError> {
+    let mut run = Continuation::new(recording, RULE_REGISTRIES);
     let (begin, end) = run.progress();
     let interval = (end.since(begin) / MAX_FRAMES).max(MIN_FRAME_INTERVAL_US);
     let mut last_yield_us = port::real_us();
@@ -84,15 +111,17 @@ async fn replay_to_end(host: &ConductorWorker, recording: &[u8]) -> Result<Conti
         if let Some(action_at) = run.next_action_at() {
             next_frame_at = next_frame_at.min(action_at.max(now.plus(1)));
         }
-        run = run.advance(next_frame_at)?;
+        run = run
+            .advance(next_frame_at)
+            .map_err(|divergence| ReplayError::Diverged { reason: divergence.to_string() })?;
         if run.progress().0 >= end {
             return Ok(run.finish());
         }
         PAGE.send(&FromConductor::Frame(Box::new(run.frame())));
         if port::real_us() >= last_yield_us + YIELD_INTERVAL_US {
             TimeoutFuture::new(0).await;
-            if host.has_queued_message(&ToConductor::EndReplay) {
-                return Err(ResumeError::Canceled);
+            if may_cancel && host.has_queued_message(&ToConductor::EndReplay) {
+                return Err(ReplayError::Recording { reason: "it was canceled".to_owned() });
             }
             last_yield_us = port::real_us();
         }
@@ -124,13 +153,15 @@ impl Live {
         live
     }
 
-    /// Rewrites a copy's saved recording, because the replay changed its chunk boundaries.
-    async fn replace_recording(&mut self) -> Result<(), DiskError> {
+    /// Saves a copy anew, with its disks, because the replay has changed its recording's chunks.
+    async fn replace_saved_copy(&mut self) -> Result<(), DiskError> {
         let Some(db) = self.handle.writable_db().cloned() else {
             return Ok(());
         };
         self.flush_chunk();
-        let chunks = self.autosave.chunks.make_contiguous();
-        db.create(&self.conductor.saved_state(), chunks).await
+        let (update, disks) = self.unsaved_changes(self.conductor.saved_state());
+        db.create(&update).await?;
+        self.autosave.saved_disks = disks;
+        Ok(())
     }
 }

@@ -78,7 +78,7 @@ impl DiskFaults {
 }
 
 impl Live {
-    /// Installs in-memory copies of the saved disks. Used when browser storage is full.
+    /// Installs in-memory copies of the saved disks.
     pub(super) fn install_disk_copies(
         &mut self,
         copies: BTreeMap<StoreId, Result<MemoryDisk, Stop>>,

@@ -10,7 +10,7 @@ use std::{
 
 use cluster::{Conductor, HostEffect, MemoryHost, Next, Report, Round, StoreRequest, report_late};
 use frames::{
-    FactFrame, MAX_FRAME_ARRIVALS, MessageFrame, Pace, PendingIo,
+    FactFrame, MAX_FRAME_ARRIVALS, MessageFrame, Pace, PendingIo, Repetition,
     action::{Action, ActionError, ActionOutcome},
 };
 use gloo_timers::callback::Timeout;
@@ -81,6 +81,8 @@ pub(super) struct Live {
     pub(super) queries: PendingQueries,
     pub(super) autosave: Autosave,
     pub(super) replay: ReplayWorker,
+    /// Set if the cluster continues a run that had to be repeated.
+    pub(super) repetition: Option<Repetition>,
     /// Whether a violation has been reported to the page.
     is_violated: bool,
     /// The stores and disks of a simulated cluster. With store workers, it holds only the in-memory
@@ -156,6 +158,7 @@ impl Live {
             queries: PendingQueries::default(),
             autosave,
             replay,
+            repetition: None,
             is_violated: false,
             memory: MemoryHost::new(RULE_REGISTRIES),
             disk_faults: DiskFaults::default(),
@@ -205,7 +208,6 @@ impl Live {
                 self.replay.open_other_run(id, run);
             }
             ToConductor::EndWatch => self.replay.close_other_run(),
-            ToConductor::Delete(cluster) => self.report_storage_usage(Some(cluster)),
             ToConductor::Hook(Hook::BusyReplay { ms }) => {
                 self.replay.send(&ToReplay::BusyLoop { ms });
             }
@@ -231,7 +233,10 @@ impl Live {
             ToConductor::Open { .. } => {
                 send_notice(Notice::Refused { reason: "a cluster is already open".to_owned() });
             }
-            ToConductor::Reset { .. } | ToConductor::Hook(Hook::PanicConductor) => {
+            ToConductor::Reset { .. }
+            | ToConductor::ListClusters
+            | ToConductor::Delete(_)
+            | ToConductor::Hook(Hook::PanicConductor) => {
                 unreachable!("the caller handles this message")
             }
         }
@@ -645,6 +650,7 @@ impl Live {
         let too_many = frame.arrived.len().saturating_sub(MAX_FRAME_ARRIVALS);
         frame.arrived.drain(..too_many);
         frame.pace = self.complete_pace(&frame.pace, real_us);
+        frame.repetition.clone_from(&self.repetition);
         frame.checks.history = self.replay.history_check();
         PAGE.send(&FromConductor::Frame(Box::new(frame)));
     }

@@ -17,6 +17,7 @@ mod autosave;
 mod clock;
 mod cluster_db;
 mod continued;
+mod copy_disks;
 mod disk_faults;
 mod live;
 mod open;
@@ -26,17 +27,18 @@ mod script;
 mod script_progress;
 mod worker_pool;
 
-pub(crate) use cluster_db::{Chunk, ClusterDb};
+pub(crate) use cluster_db::{Chunk, ClusterDb, Loaded, Update};
+pub(crate) use copy_disks::{Disks, changed_rows};
 
 use std::{cell::RefCell, rc::Rc};
 
-use protocol::{FromConductor, Hook, Notice, OpenError, Run, ToConductor};
+use protocol::{ClusterName, FromConductor, Hook, Notice, OpenError, Run, ToConductor};
 use types::{io::Stop, settings::Settings};
 use wasm_bindgen_futures::spawn_local;
 
-use crate::wire::FromStore;
+use crate::{disk::DiskError, stored_clusters, wire::FromStore};
 use live::Live;
-use open::ClusterHandle;
+use open::{ClusterHandle, Fallback};
 use worker_pool::{WorkerId, WorkerPool};
 
 const PAGE: port::Server<ToConductor, FromConductor> = port::Server::NEW;
@@ -85,7 +87,7 @@ fn send_notice(notice: Notice) {
 
 /// Resumes a cluster from a recording. It is passed as a function pointer so that the replay code
 /// is not linked into `cluster-worker`.
-type ResumeFn = fn(Rc<ConductorWorker>, Rc<ClusterHandle>, Rc<[u8]>, Settings);
+type ResumeFn = fn(Rc<ConductorWorker>, Rc<ClusterHandle>, Rc<[u8]>, Fallback);
 
 /// The state that all callbacks of this worker share.
 struct ConductorWorker {
@@ -132,6 +134,11 @@ impl ConductorWorker {
         if matches!(message, ToConductor::Hook(Hook::PanicConductor)) {
             panic!("a test asked the conductor to panic");
         }
+        match message {
+            ToConductor::ListClusters => return self.list_clusters(None),
+            ToConductor::Delete(cluster) => return self.list_clusters(Some(cluster)),
+            _ => {}
+        }
         let mut phase = self.phase.borrow_mut();
         if let ToConductor::Reset { settings, is_paused } = message
             && let Some(handle) = phase.handle()
@@ -162,6 +169,21 @@ impl ConductorWorker {
         }
     }
 
+    /// Sends the list of the clusters to the page, after deleting the cluster `delete`.
+    fn list_clusters(self: &Rc<Self>, delete: Option<ClusterName>) {
+        let host = Rc::clone(self);
+        spawn_local(async move {
+            let list = async {
+                if let Some(cluster) = delete {
+                    stored_clusters::delete_cluster(&cluster).await?;
+                    host.with_live(|live| live.report_storage_usage());
+                }
+                stored_clusters::list_clusters().await
+            };
+            PAGE.send(&FromConductor::Clusters(list.await.map_err(|error| error.to_string())));
+        });
+    }
+
     fn reset_cluster(self: &Rc<Self>, handle: Rc<ClusterHandle>, settings: Settings) {
         self.pool.borrow_mut().terminate_all();
         let host = Rc::clone(self);
@@ -169,7 +191,10 @@ impl ConductorWorker {
     }
 
     /// Enters the `Live` phase and handles the queued page messages.
-    fn enter_live_phase(self: &Rc<Self>, live: Live) {
+    fn enter_live_phase(self: &Rc<Self>, mut live: Live) {
+        if live.handle.disks == open::memory_fallback(&DiskError::Full) {
+            live.set_storage_full(None, true);
+        }
         let before = self.phase.replace(Phase::Live(Box::new(live)));
         self.with_live(Live::start_stores);
         if let Phase::Opening(backlog) = before {

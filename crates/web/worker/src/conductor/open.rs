@@ -2,7 +2,7 @@
 
 use std::{
     cell::{Cell, RefCell},
-    collections::{BTreeMap, VecDeque},
+    collections::BTreeMap,
     rc::Rc,
 };
 
@@ -15,15 +15,19 @@ use wasm_bindgen_futures::spawn_local;
 use web_sys::{BroadcastChannel, MessageEvent};
 
 use super::{
-    ConductorWorker, PAGE, Phase, cluster_db::ClusterDb, live::Live, queries::load_disk_image,
+    ConductorWorker, PAGE, Phase,
+    cluster_db::{ClusterDb, Loaded},
+    copy_disks::Disks,
+    live::Live,
+    queries::load_disk_image,
     send_notice,
 };
 use crate::{
     disk::{Disk, DiskError},
     locks::{self, Lock, LockError, LockMode},
     stored_clusters::{
-        Leftovers, claim_unused_name, find_leftovers, find_other_engine, list_stores, lock_disk,
-        wipe_all_disks,
+        ClusterData, Import, Leftovers, Source, claim_unused_name, find_leftovers, find_source,
+        import, list_stores, lock_disk, orphans_error, wipe_all_disks,
     },
 };
 
@@ -70,7 +74,7 @@ impl ClusterHandle {
     }
 
     /// Returns a handle with a different disk backend and moves the lock to it.
-    fn with_disk_kind(&self, disks: DiskKind) -> Rc<Self> {
+    pub(super) fn with_disk_kind(&self, disks: DiskKind) -> Rc<Self> {
         Rc::new(Self {
             cluster: self.cluster.clone(),
             disks,
@@ -122,6 +126,32 @@ enum ClaimError {
     CannotOpen(OpenError),
 }
 
+impl From<OpenError> for ClaimError {
+    fn from(error: OpenError) -> Self {
+        Self::CannotOpen(error)
+    }
+}
+
+/// What the stores of a cluster start from.
+enum Start {
+    New,
+    FromSavedDisks,
+    FromMemory {
+        disks: Disks,
+        /// The earlier segments, unless they are in the cluster's database.
+        recording: Vec<u8>,
+    },
+}
+
+/// What to open if a recording cannot be continued.
+pub(super) enum Fallback {
+    NewCluster(Box<Settings>),
+    /// The saved disks of a copy.
+    Disks(Box<ClusterData>),
+    /// The recording is all that there is of a copy.
+    None,
+}
+
 impl ConductorWorker {
     /// Opens a cluster for the page, and reports the result.
     pub(super) async fn open_cluster(
@@ -130,40 +160,90 @@ impl ConductorWorker {
         settings: Settings,
         take_over: bool,
     ) {
-        let handle = match self.claim_cluster(&cluster, take_over).await {
-            Ok(handle) => Rc::new(handle),
-            Err(error) => {
-                self.phase.replace(Phase::Waiting);
-                match error {
-                    ClaimError::OpenElsewhere => PAGE.send(&FromConductor::OpenElsewhere),
-                    ClaimError::CannotOpen(error) => send_notice(Notice::CannotOpen(error)),
-                }
-                return;
+        if let Err(error) = self.try_open_cluster(cluster, settings, take_over).await {
+            self.phase.replace(Phase::Waiting);
+            match error {
+                ClaimError::OpenElsewhere => PAGE.send(&FromConductor::OpenElsewhere),
+                ClaimError::CannotOpen(error) => send_notice(Notice::CannotOpen(error)),
             }
+        }
+    }
+
+    async fn try_open_cluster(
+        self: &Rc<Self>,
+        requested: ClusterName,
+        settings: Settings,
+        take_over: bool,
+    ) -> Result<(), ClaimError> {
+        // A recording from the page must never replace a saved copy.
+        let is_copy =
+            requested.is_copy() && self.resume.is_some() && self.recording.borrow().is_none();
+        let disks = self.default_disk_kind();
+        if disks == DiskKind::Simulated && !is_copy {
+            self.create_cluster(Rc::new(ClusterHandle::without_db(&requested, disks)), settings)
+                .await;
+            return Ok(());
+        }
+        let Source { mut cluster, notice } = match find_source(&requested).await {
+            Err(OpenError::Browser { reason }) => {
+                // Without access to the storage, a saved cluster would be taken for a new one.
+                let disks = if is_copy { disks } else { DiskKind::Memory { reason } };
+                let handle = ClusterHandle::without_db(&requested, disks);
+                self.create_cluster(Rc::new(handle), settings).await;
+                return Ok(());
+            }
+            source => source?,
         };
+        if cluster.engine().is_some() {
+            let lock = self.lock_cluster(&cluster, take_over).await.map_err(OpenError::from)?;
+            let _lock = lock.ok_or(ClaimError::OpenElsewhere)?;
+            match import(&cluster).await? {
+                Import::Saved(imported) => cluster = imported,
+                Import::StorageFull(data) => {
+                    let disks = memory_fallback(&DiskError::Full);
+                    self.open_data(Rc::new(ClusterHandle::without_db(&requested, disks)), *data)
+                        .await;
+                    return Ok(());
+                }
+            }
+        }
+        let handle = Rc::new(self.claim_cluster(&cluster, take_over).await?);
         self.listen_for_other_tabs(&handle);
-        let saved = match &handle.db {
-            Some(db) => db.load().await,
-            None => Ok(None),
+        if let Err(error) = self.open_claimed_cluster(Rc::clone(&handle), settings).await {
+            self.report_open_failure(handle, error);
+        } else if let Some(notice) = notice {
+            send_notice(notice);
+        }
+        Ok(())
+    }
+
+    async fn open_claimed_cluster(
+        self: &Rc<Self>,
+        handle: Rc<ClusterHandle>,
+        settings: Settings,
+    ) -> Result<(), OpenError> {
+        let loaded = match &handle.db {
+            Some(db) => db.load().await?,
+            None => None,
         };
-        let has_any_disk =
-            matches!(saved, Ok(Some(_))) && !list_stores(&handle.cluster).await.is_empty();
-        match saved {
-            Ok(Some(saved)) if handle.disks == DiskKind::Simulated => {
-                self.open_copy(handle, saved.settings).await;
+        match loaded {
+            None => self.open_unsaved_cluster(handle, settings).await,
+            Some(loaded) if handle.disks == DiskKind::Simulated => {
+                self.open_copy(handle, loaded).await?
             }
             // The stores create their disks before virtual time starts.
-            Ok(Some(saved)) if saved.now > VirtualTime::ZERO && !has_any_disk => {
+            Some(Loaded { saved, .. })
+                if saved.now > VirtualTime::ZERO
+                    && list_stores(&handle.cluster).await?.is_empty() =>
+            {
                 self.create_cluster(handle, saved.settings).await;
                 send_notice(Notice::StorageDeleted);
             }
-            Ok(Some(saved)) => {
-                let conductor = Conductor::resume(saved);
-                self.launch_cluster(handle, conductor, true).await;
+            Some(Loaded { saved, .. }) => {
+                self.launch_cluster(handle, Conductor::resume(saved), Start::FromSavedDisks).await;
             }
-            Ok(None) => self.open_unsaved_cluster(handle, settings).await,
-            Err(error) => self.report_open_failure(handle, error),
         }
+        Ok(())
     }
 
     /// Stops the running cluster, whose database has been deleted, and starts over.
@@ -186,33 +266,56 @@ impl ConductorWorker {
         let Some(db) = &handle.db else {
             return self.create_cluster(handle, settings).await;
         };
-        let other_engine = find_other_engine(&handle.cluster).await;
         match find_leftovers(&handle.cluster, db).await {
             Ok(Leftovers::None) => self.create_cluster(handle, settings).await,
             Ok(Leftovers::Deleted) => self.recreate_cluster(handle, settings).await,
-            Ok(Leftovers::Orphans) => {
-                let reason =
-                    "its metadata is missing, but its stores' disks still exist".to_owned();
-                return self.report_open_failure(handle, OpenError::Corrupt { reason });
-            }
-            Err(error) => return self.report_open_failure(handle, error.into()),
-        }
-        if let Some(engine) = other_engine {
-            send_notice(Notice::SavedByOtherEngine { engine });
+            Ok(Leftovers::Orphans) => self.report_open_failure(handle, orphans_error()),
+            Err(error) => self.report_open_failure(handle, error.into()),
         }
     }
 
-    /// Resumes a copy from its recording.
-    async fn open_copy(self: &Rc<Self>, handle: Rc<ClusterHandle>, settings: Settings) {
+    /// Restarts a copy from its disks. The first time, it continues its recording instead, so that
+    /// it has the same leader and the same messages in flight as the run that it was made from.
+    async fn open_copy(
+        self: &Rc<Self>,
+        handle: Rc<ClusterHandle>,
+        Loaded { saved, is_unopened, .. }: Loaded,
+    ) -> Result<(), DiskError> {
         let (Some(resume), Some(db)) = (self.resume, handle.db.clone()) else {
             unreachable!("a copy requires a database and resume support");
         };
-        match db.load_recording(&[]).await {
-            // The copy's tab was closed before anything was recorded, so start a new cluster.
-            Ok(run) if run.is_empty() => self.create_cluster(handle, settings).await,
-            Ok(run) => resume(Rc::clone(self), handle, run.into(), settings),
-            Err(error) => self.report_open_failure(handle, error.into()),
+        let data = ClusterData { saved, disks: db.load_disks().await?, recording: Vec::new() };
+        if is_unopened {
+            let recording = db.load_recording(&[]).await?;
+            if !recording.is_empty() {
+                let has_disks = !data.disks.is_empty();
+                let fallback =
+                    if has_disks { Fallback::Disks(data.into()) } else { Fallback::None };
+                resume(Rc::clone(self), handle, recording.into(), fallback);
+                return Ok(());
+            }
         }
+        self.restart_from_memory(handle, data).await;
+        Ok(())
+    }
+
+    /// Opens an original that could not be imported.
+    async fn open_data(self: &Rc<Self>, handle: Rc<ClusterHandle>, data: ClusterData) {
+        match self.resume {
+            Some(resume) if data.disks.is_empty() && !data.recording.is_empty() => {
+                resume(Rc::clone(self), handle, data.recording.into(), Fallback::None);
+            }
+            _ => self.restart_from_memory(handle, data).await,
+        }
+    }
+
+    pub(super) async fn restart_from_memory(
+        self: &Rc<Self>,
+        handle: Rc<ClusterHandle>,
+        data: ClusterData,
+    ) {
+        let start = Start::FromMemory { disks: data.memory_disks(), recording: data.recording };
+        self.launch_cluster(handle, Conductor::resume(data.saved), start).await;
     }
 
     /// Deletes the saved cluster, wipes every disk and creates a new cluster.
@@ -250,39 +353,43 @@ impl ConductorWorker {
         settings: Settings,
     ) {
         if let (Some(resume), Some(recording)) = (self.resume, &*self.recording.borrow()) {
-            return resume(Rc::clone(self), handle, Rc::clone(recording), settings);
+            return resume(
+                Rc::clone(self),
+                handle,
+                Rc::clone(recording),
+                Fallback::NewCluster(settings.into()),
+            );
         }
         let settings = match settings.validate() {
             Ok(settings) => settings,
             Err(error) => return self.report_open_failure(handle, error.into()),
         };
         let conductor = Conductor::create(ClusterConfig { settings, workload: None });
-        self.launch_cluster(handle, conductor, false).await;
+        self.launch_cluster(handle, conductor, Start::New).await;
     }
 
     async fn launch_cluster(
         self: &Rc<Self>,
         mut handle: Rc<ClusterHandle>,
         mut conductor: Conductor,
-        resumed: bool,
+        start: Start,
     ) {
         conductor.enable_invariant_checks();
         conductor.enable_ui_client_history();
+        let resumed = !matches!(start, Start::New);
         let mut copies = BTreeMap::new();
         if let Some(db) = handle.db.clone() {
             // Save before running anything, so that a segment number is never reused.
-            let state = conductor.saved_state();
-            let saved = if resumed {
-                db.save(&state, &VecDeque::new()).await
-            } else {
-                db.create(&state, &[]).await
-            };
+            let update = conductor.saved_state().into();
+            let saved = if resumed { db.save(&update).await } else { db.create(&update).await };
             match saved {
                 Ok(()) => {}
                 Err(error @ DiskError::Full) => {
                     // Fall back to in-memory copies, so that the data remains readable.
-                    for store in conductor.stores().filter(|_| resumed) {
-                        copies.insert(store, load_into_memory(&handle.cluster, store).await);
+                    if matches!(start, Start::FromSavedDisks) {
+                        for store in conductor.stores() {
+                            copies.insert(store, load_into_memory(&handle.cluster, store).await);
+                        }
                     }
                     handle = handle.with_disk_kind(memory_fallback(&error));
                 }
@@ -291,17 +398,30 @@ impl ConductorWorker {
         }
         for store in conductor.stores_with_unread_disks() {
             // The page shows an unreadable disk as unknown. The store reports why when it starts.
-            if let Ok(image) = load_disk_image(&handle, store).await {
+            let image = match &start {
+                Start::FromMemory { disks, .. } => disks.get(&store).map(MemoryDisk::image),
+                _ => load_disk_image(&handle, store).await.ok(),
+            };
+            if let Some(image) = image {
                 conductor.on_disk_read(store, image);
             }
         }
         handle.notify_opened(resumed);
         let mut live = Live::new(Rc::downgrade(self), handle, conductor);
-        live.install_disk_copies(copies);
-        if live.handle.disks == memory_fallback(&DiskError::Full) {
-            live.set_storage_full(None, true);
+        if let Start::FromMemory { disks, recording } = start {
+            copies.extend(disks.iter().map(|(store, disk)| (*store, Ok(disk.clone()))));
+            live.autosave.saved_disks = disks;
+            if !recording.is_empty() {
+                live.autosave.prepend_segments(recording);
+            }
         }
+        live.install_disk_copies(copies);
+        let is_copy = live.handle.cluster.is_copy() && self.resume.is_some();
         self.enter_live_phase(live);
+        // The page cannot know whether a copy replays a recording first, so it always waits.
+        if is_copy {
+            self.with_live(|live| live.notify_script_result(Ok(true)));
+        }
     }
 
     /// Returns the preferred disk backend. The caller falls back to memory if it is unavailable.
@@ -316,12 +436,7 @@ impl ConductorWorker {
         take_over: bool,
     ) -> Result<ClusterHandle, ClaimError> {
         let disks = self.default_disk_kind();
-        // A recording from the page must never replace a saved copy.
-        let is_copy =
-            cluster.is_copy() && self.resume.is_some() && self.recording.borrow().is_none();
-        if disks == DiskKind::Simulated && !is_copy {
-            return Ok(ClusterHandle::without_db(cluster, disks));
-        }
+        let is_copy = disks == DiskKind::Simulated;
         let unsaved_handle = |error: DiskError| {
             let disks = if is_copy { DiskKind::Simulated } else { memory_fallback(&error) };
             ClusterHandle::without_db(cluster, disks)
@@ -339,9 +454,7 @@ impl ConductorWorker {
                 lock: RefCell::new(Some(lock)),
                 channel: RefCell::default(),
             }),
-            Err(error @ DiskError::Newer { .. }) => {
-                Err(ClaimError::CannotOpen(OpenError::Newer { reason: error.to_string() }))
-            }
+            Err(error @ DiskError::Newer { .. }) => Err(ClaimError::CannotOpen(error.into())),
             Err(error) => Ok(unsaved_handle(error)),
         }
     }
@@ -446,7 +559,7 @@ impl ConductorWorker {
 }
 
 /// Returns the in-memory backend, with `error` as the reason for the fallback.
-fn memory_fallback(error: &DiskError) -> DiskKind {
+pub(super) fn memory_fallback(error: &DiskError) -> DiskKind {
     DiskKind::Memory { reason: error.to_string() }
 }
 

@@ -7,8 +7,7 @@ use std::{
 
 use cluster::Server;
 use protocol::{
-    Answer, ClusterName, DiskKind, FromConductor, Hashes, Query, QueryError, RequestId, StoreHash,
-    storage,
+    Answer, DiskKind, FromConductor, Hashes, Query, QueryError, RequestId, StoreHash, storage,
 };
 use types::{disk::DiskImage, id::StoreId, view::StoreView};
 use wasm_bindgen_futures::spawn_local;
@@ -199,20 +198,14 @@ impl Live {
         }
         let is_any_full = !self.full_writers.is_empty();
         if is_any_full != was_full {
-            self.report_storage_usage(None);
+            self.report_storage_usage();
         }
     }
 
-    /// Reports to the page whether browser storage is full, and if so, its usage. If `delete` names
-    /// a cluster, deletes that cluster first.
-    pub(super) fn report_storage_usage(&self, delete: Option<ClusterName>) {
+    /// Reports to the page whether browser storage is full, and if so, its usage.
+    pub(super) fn report_storage_usage(&self) {
         let host = self.host.clone();
         spawn_local(async move {
-            if let Some(cluster) = delete
-                && let Err(error) = stored_clusters::delete_cluster(&cluster).await
-            {
-                port::log_error(&format!("{cluster:?} was not deleted: {error}"));
-            }
             let used = stored_clusters::query_storage_usage().await;
             let Some(host) = host.upgrade() else { return };
             host.with_live(|live| {
@@ -322,8 +315,11 @@ pub(super) async fn query_saved_data(
 ) -> Result<Answer, DiskError> {
     match (query, &handle.db) {
         (Query::Recording, Some(db)) => db.load_recording(&[]).await.map(Answer::Recording),
+        (Query::Disks, Some(db)) if handle.cluster.is_copy() => {
+            db.load_disks().await.map(Answer::Disks)
+        }
         (Query::Disks, Some(_)) => {
-            let stores = list_stores(&handle.cluster).await;
+            let stores = list_stores(&handle.cluster).await?;
             load_disks(&handle, &stores).await.map(Answer::Disks)
         }
         _ => Err(DiskError::NoDatabase),

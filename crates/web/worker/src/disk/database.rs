@@ -301,17 +301,26 @@ impl Database {
         request.await.map_err(|error| to_disk_error("delete", &error))
     }
 
-    /// Returns the names of all databases, or `None` if the browser cannot list them.
-    pub async fn list_names() -> Option<Vec<String>> {
-        let factory: JsValue = idb_factory().ok()?.into();
-        let request = factory.unchecked_into::<ListingFactory>().databases().ok()?;
-        let list = request.await.ok()?;
-        let databases: Vec<DatabaseInfo> = serde_wasm_bindgen::from_value(list).ok()?;
-        Some(databases.into_iter().map(|database| database.name).collect())
+    /// Returns the names of all databases.
+    ///
+    /// # Errors
+    ///
+    /// Returns [`DiskError::Refused`] if the request fails.
+    pub async fn list_names() -> Result<Vec<String>, DiskError> {
+        let refused = |error: JsValue| DiskError::Refused {
+            what: "list the databases",
+            reason: js::error_message(&error),
+        };
+        let factory: JsValue = idb_factory()?.into();
+        let request = factory.unchecked_into::<ListingFactory>().databases().map_err(refused)?;
+        let databases: Vec<DatabaseInfo> =
+            serde_wasm_bindgen::from_value(request.await.map_err(refused)?)
+                .map_err(|error| refused(error.into()))?;
+        Ok(databases.into_iter().map(|database| database.name).collect())
     }
 
     /// Returns the schema version, saturated to `u32::MAX`.
-    fn version(&self) -> u32 {
+    pub(crate) fn version(&self) -> u32 {
         self.inner.version() as u32
     }
 
@@ -320,14 +329,14 @@ impl Database {
         (0..names.length()).filter_map(|at| names.get(at)).collect()
     }
 
-    /// Opens a read-write transaction over `tables`. It has relaxed durability: a committed write
-    /// survives a crash of the worker, the tab or the browser, but not necessarily a power failure.
+    /// Opens a read-write transaction over `tables`. A committed write survives a power failure.
+    /// All replicas share one machine, so a quorum could not make up for relaxed durability.
     ///
     /// # Errors
     ///
     /// Returns [`DiskError::Refused`] if the transaction cannot be started.
     pub fn begin_write(&self, tables: &[&str]) -> Result<Transaction, DiskError> {
-        let options = js::new_object(&[("durability", JsValue::from_str("relaxed"))]);
+        let options = js::new_object(&[("durability", JsValue::from_str("strict"))]);
         self.begin_transaction(tables, "readwrite", &options)
     }
 

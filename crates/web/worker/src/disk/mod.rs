@@ -8,13 +8,14 @@ mod database;
 mod rows;
 
 pub use database::{Database, Disk};
-pub(crate) use database::{read_result_array, to_disk_error};
+pub(crate) use database::{Transaction, read_result_array, to_disk_error};
 pub use rows::{RowError, key_to_js, row_from_js, value_to_js};
 
 use protocol::OpenError;
 use types::{
     disk::{DISK_VERSION, Table},
     io::Stop,
+    release::OtherRelease,
 };
 
 use crate::locks::LockError;
@@ -91,7 +92,10 @@ impl DiskError {
 
 impl From<DiskError> for OpenError {
     fn from(error: DiskError) -> Self {
-        Self::Browser { reason: error.to_string() }
+        match error {
+            DiskError::Newer { .. } => OtherRelease::Newer.into(),
+            error => Self::Browser { reason: error.to_string() },
+        }
     }
 }
 

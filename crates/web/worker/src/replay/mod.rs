@@ -7,15 +7,16 @@ use std::cell::Cell;
 
 use cluster::{HistoryChecker, HistoryEvent, replay::Playback};
 use js_sys::{ArrayBuffer, WebAssembly::Memory};
-use protocol::{COPY_PREFIX, ClusterName, ReplayError, ReplayJob, ReplayResult};
+use protocol::{COPY_PREFIX, ReplayError, ReplayJob, ReplayResult};
 use types::{codec, time::VirtualTime};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
 
 use self::job::no_position_error;
 pub use self::job::run_job;
+pub(crate) use self::job::{decode_run, recording_error};
 use crate::{
-    stored_clusters::{NewCluster, save_new_cluster},
+    stored_clusters::{ClusterData, save_new_cluster},
     wire::{FromReplay, ToReplay},
 };
 
@@ -113,6 +114,9 @@ fn check_history(checker: &mut HistoryChecker, events: &[HistoryEvent]) -> FromR
     FromReplay::Checked { taken: events.len() as u64, check: checker.check(), checker: checkpoint }
 }
 
+/// A cluster to save, and the prefix of its name.
+type NewCluster = (String, ClusterData);
+
 /// Builds the cluster that a job should save, or returns `None` if the job does not save one.
 fn build_cluster_to_save(
     job: ReplayJob,
@@ -122,17 +126,15 @@ fn build_cluster_to_save(
         ReplayJob::OnRealDisks { stem, settings, .. } => {
             run.saved_state_and_disks().map(|(mut saved, disks)| {
                 saved.settings = *settings;
-                NewCluster { stem, saved, disks, recording: None }
+                (stem.into(), ClusterData { saved, disks, recording: Vec::new() })
             })
         }
         ReplayJob::Copy { actions } => run
             .recording_up_to_position()
             .zip(run.saved_state_and_disks())
-            .map(|(run, (saved, _))| NewCluster {
-                stem: ClusterName::try_from(COPY_PREFIX.to_owned()).expect("a valid name"),
-                saved,
-                disks: Vec::new(),
-                recording: Some(run.append_actions(actions).encode()),
+            .map(|(run, (saved, disks))| {
+                let recording = run.append_actions(actions).encode();
+                (COPY_PREFIX.to_owned(), ClusterData { saved, disks, recording })
             }),
         _ => return None,
     };
@@ -140,12 +142,11 @@ fn build_cluster_to_save(
 }
 
 async fn save_cluster(new: Result<NewCluster, ReplayError>) -> Result<ReplayResult, ReplayError> {
-    let new = new?;
-    let recording = new.recording.clone();
-    match (save_new_cluster(new).await, recording) {
-        (Ok(cluster), _) => Ok(ReplayResult::Saved(cluster)),
+    let (stem, data) = new?;
+    match save_new_cluster(&stem, &data).await {
+        Ok(cluster) => Ok(ReplayResult::Saved(cluster)),
         // A copy runs in memory, and is saved only so that it survives a reload.
-        (Err(_), Some(recording)) => Ok(ReplayResult::UnsavedCopy(recording)),
-        (Err(error), None) => Err(ReplayError::Unsaved { reason: error.to_string() }),
+        Err(_) if stem == COPY_PREFIX => Ok(ReplayResult::UnsavedCopy(data.recording)),
+        Err(error) => Err(ReplayError::Unsaved { reason: error.to_string() }),
     }
 }

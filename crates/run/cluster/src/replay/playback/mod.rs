@@ -5,10 +5,11 @@
 //! current position and sparse elsewhere.
 
 mod search;
+mod verify;
 
 use std::collections::BTreeMap;
 
-use frames::{Frame, TimedAction, steps::StepMoment, until::Until};
+use frames::{Frame, Repetition, TimedAction, steps::StepMoment, until::Until};
 use types::{
     disk::DiskImage,
     event::EventId,
@@ -18,7 +19,7 @@ use types::{
     time::VirtualTime,
 };
 
-use super::{Divergence, Replayer, SegmentEnd, check_engine_version, initial_conductor};
+use super::{Divergence, Replayer, SegmentEnd, initial_conductor};
 use crate::{
     conductor::Conductor,
     recording::{Checkpoint, ExternalInput, MAX_INSTANT, Recording, RecordingError, Segment},
@@ -82,6 +83,9 @@ pub enum SeekError {
     /// The recording cannot be replayed.
     #[error(transparent)]
     Diverged(#[from] Divergence),
+    /// A segment neither replays nor can be repeated.
+    #[error(transparent)]
+    Unrepeatable(#[from] RecordingError),
 }
 
 /// A position in a recording: the segment, the last event, and the number of the segment's external
@@ -118,6 +122,8 @@ pub struct Playback {
     current: Option<(Cursor, Keyframe)>,
     /// Set if the current position is a [`Goal::Step`].
     step: Option<StepMoment>,
+    /// The indexes of the segments that are known to replay, and how each was repeated, if it was.
+    verified: BTreeMap<usize, Option<Repetition>>,
     pub(super) on_progress: fn(VirtualTime),
 }
 
@@ -132,6 +138,7 @@ impl Playback {
             keyframes: BTreeMap::new(),
             current: None,
             step: None,
+            verified: BTreeMap::new(),
             on_progress: |_| {},
         }
     }
@@ -156,13 +163,7 @@ impl Playback {
                 self.replay_to(segment, Target::Time(now))
             }
             Goal::Event { event, now } => {
-                let segment = self
-                    .recording
-                    .segments
-                    .iter()
-                    .position(|segment| segment.segment == event.segment)
-                    .filter(|nth| event.seq <= self.recording.segments[*nth].end.seq)
-                    .ok_or(SeekError::NoSuchEvent { event })?;
+                let segment = self.segment_of(event)?;
                 self.replay_to(segment, Target::Event(event.seq, now))
             }
             Goal::Step(moment) => {
@@ -229,6 +230,13 @@ impl Playback {
     pub(super) fn segment_at(&self, now: VirtualTime) -> usize {
         let begun = self.recording.segments.iter().take_while(|segment| segment.saved.now <= now);
         begun.count().saturating_sub(1)
+    }
+
+    /// The index of the segment that contains `event`.
+    pub(super) fn segment_of(&self, event: EventId) -> Result<usize, SeekError> {
+        let contains =
+            |segment: &Segment| segment.segment == event.segment && event.seq <= segment.end.seq;
+        self.recording.segments.iter().position(contains).ok_or(SeekError::NoSuchEvent { event })
     }
 
     pub(super) fn cursor(&self) -> Cursor {
@@ -307,7 +315,14 @@ impl Playback {
     }
 
     fn replay_to(&mut self, nth: usize, until: Target) -> Result<(), SeekError> {
-        check_engine_version(&self.recording.segments[nth])?;
+        self.verify(nth)?;
+        self.current = Some(self.replay(nth, until)?);
+        self.step = None;
+        Ok(())
+    }
+
+    /// Returns the state at `until`, and adds keyframes on the way.
+    fn replay(&mut self, nth: usize, until: Target) -> Result<(Cursor, Keyframe), Divergence> {
         let (mut cursor, keyframe) = self.nearest_keyframe(nth, until);
         let segment = &self.recording.segments[nth];
         let mut replayer = keyframe.into_replayer(segment, &self.registries);
@@ -346,9 +361,7 @@ impl Playback {
             Target::Time(now) => replayer.conductor.advance_to(now.min(segment.end.now)),
             Target::End => replayer.conductor.advance_to(segment.end.now),
         }
-        self.current = Some((cursor, replayer.into_keyframe(segment)));
-        self.step = None;
-        Ok(())
+        Ok((cursor, replayer.into_keyframe(segment)))
     }
 
     pub(super) fn current_keyframe(&self) -> Option<&Keyframe> {
@@ -369,11 +382,12 @@ impl Playback {
 
     /// The UI state at the current position, showing `region` if it exists at that point.
     pub fn frame(&mut self, region: Option<RegionId>) -> Option<Frame> {
-        let (_, current) = self.current.as_mut()?;
+        let (cursor, current) = self.current.as_mut()?;
         if let Some(region) = region {
             current.conductor.select_region(region);
         }
         let mut frame = current.conductor.frame();
+        frame.repetition = self.verified.get(&cursor.segment).cloned().flatten();
         if let Some(step) = self.step {
             step.remove_unsent(&mut frame);
         }
@@ -409,7 +423,7 @@ impl Playback {
             return true;
         };
         let end = self.recording.segments[cursor.segment].end;
-        cursor.seq != end.seq || current.conductor.run_hash() == end.run_hash
+        cursor.seq < end.seq || current.conductor.run_hash() == end.run_hash
     }
 
     /// The saved cluster state and disk images at the current position.

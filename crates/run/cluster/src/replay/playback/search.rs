@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 
 use frames::until::Until;
 
-use super::{Cursor, Keyframe, MAX_INSTANT, Playback, SeekError, Target, check_engine_version};
+use super::{Cursor, Keyframe, MAX_INSTANT, Playback, SeekError, Target};
 
 impl Playback {
     /// Moves to the next event that matches `until`.
@@ -14,10 +14,11 @@ impl Playback {
     }
 
     /// Returns the segment and sequence number of the next event that matches `until`.
-    fn find_next(&self, until: Until) -> Result<Option<(usize, u64)>, SeekError> {
+    fn find_next(&mut self, until: Until) -> Result<Option<(usize, u64)>, SeekError> {
         let current = self.cursor();
         let mut first = current.seq + 1;
         for nth in current.segment..self.recording.segments.len() {
+            self.verify(nth)?;
             let (cursor, keyframe) = self.nearest_keyframe(nth, Target::Event(first, None));
             let events = first..=self.recording.segments[nth].end.seq;
             if let Some(seq) = self.scan_events(cursor, keyframe, events, until, true)? {
@@ -39,7 +40,6 @@ impl Playback {
         is_first: bool,
     ) -> Result<Option<u64>, SeekError> {
         let segment = &self.recording.segments[cursor.segment];
-        check_engine_version(segment)?;
         let mut replayer = keyframe.into_replayer(segment, &self.registries);
         replayer.conductor.set_stop_event(Some(until));
         let mut found = None;

@@ -20,10 +20,7 @@ use types::{
 };
 
 use self::{entry::is_in_any_log, request::Request, tracer::Tracer};
-use super::{
-    Divergence, Playback, Replayer, SeekError, check_engine_version, initial_conductor,
-    playback::Cursor,
-};
+use super::{Divergence, Playback, Replayer, SeekError, initial_conductor, playback::Cursor};
 use crate::recording::{ExternalInput, MAX_INSTANT, Position, Segment};
 
 /// The virtual time between progress reports, in microseconds.
@@ -53,23 +50,33 @@ impl Playback {
     ///
     /// Returns [`SeekError::NoSuchSubject`] if the subject began before the recording, or is an
     /// action without steps.
-    pub fn steps(&self, subject: &Subject, region: RegionId) -> Result<Steps, SeekError> {
+    pub fn steps(&mut self, subject: &Subject, region: RegionId) -> Result<Steps, SeekError> {
         self.steps_of_phase(subject, region, VirtualTime::ZERO)
     }
 
     /// Like [`Playback::steps`], but the fate is that of the entries proposed since `began`.
     pub(super) fn steps_of_phase(
-        &self,
+        &mut self,
         subject: &Subject,
         region: RegionId,
         began: VirtualTime,
     ) -> Result<Steps, SeekError> {
+        if let Subject::Entry { at, seen } = subject {
+            return self.trace_entry(region, *at, *seen);
+        }
+        // Verifying may replace the segment, and so move the action.
+        let segment = self.find_subject(subject)?.segment;
+        self.verify(segment)?;
+        self.trace_action(&self.find_subject(subject)?, region, began)
+    }
+
+    fn find_subject(&self, subject: &Subject) -> Result<RecordedAction<'_>, SeekError> {
         let recorded = match subject {
-            Subject::Entry { at, seen } => return self.trace_entry(region, *at, *seen),
+            Subject::Entry { .. } => None,
             Subject::LatestAction => self.actions_with_steps().next_back(),
             Subject::Action { action, near, repeats } => self.find_action(action, *near, *repeats),
         };
-        self.trace_action(&recorded.ok_or(SeekError::NoSuchSubject)?, region, began)
+        recorded.ok_or(SeekError::NoSuchSubject)
     }
 
     fn find_action(
@@ -117,7 +124,6 @@ impl Playback {
     ) -> Result<Steps, SeekError> {
         let RecordedAction { input, at, action, .. } = *recorded;
         let segment = &self.recording.segments[recorded.segment];
-        check_engine_version(segment)?;
         let (mut cursor, keyframe) =
             self.latest_keyframe(recorded.segment, |cursor, _| cursor.inputs <= input);
         let mut replayer = keyframe.into_replayer(segment, &self.registries);
@@ -152,14 +158,14 @@ impl Playback {
     }
 
     fn trace_entry(
-        &self,
+        &mut self,
         region: RegionId,
         at: LogPosition,
         seen: VirtualTime,
     ) -> Result<Steps, SeekError> {
         for nth in (0..=self.segment_at(seen)).rev() {
+            self.verify(nth)?;
             let segment = &self.recording.segments[nth];
-            check_engine_version(segment)?;
             // The entry was in some log from its proposal until it was seen.
             let (mut cursor, keyframe) = self.latest_keyframe(nth, |_, keyframe| {
                 let has_booted =

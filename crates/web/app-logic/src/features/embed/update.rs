@@ -368,7 +368,8 @@ mod tests {
 
     #[test]
     fn embed_sets_goal_only_if_replay_succeeds() {
-        for result in [Ok(true), Err(ScriptFailure::Replay("corrupt recording".to_owned()))] {
+        let corrupt = protocol::ReplayError::Recording { reason: "corrupt recording".to_owned() };
+        for result in [Ok(true), Err(ScriptFailure::Replay(corrupt))] {
             let mut model = page_at_url("embed=1&recording=a&goal=leads(S1)");
             assert_eq!(receive_hello(&mut model), [Effect::FetchRecording("a".to_owned())]);
             let opened = sent(&model.update(Event::Recording(Ok(vec![7])), 0.0));

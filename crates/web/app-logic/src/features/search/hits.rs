@@ -132,7 +132,12 @@ impl Query<'_> {
     }
 
     fn suggested_commands(&self) -> Vec<Command> {
-        let others = [&commands::FIND_SYMPTOM, &commands::NEW_CLUSTER, &commands::SHORTCUTS];
+        let others = [
+            &commands::FIND_SYMPTOM,
+            &commands::NEW_CLUSTER,
+            &commands::YOUR_CLUSTERS,
+            &commands::SHORTCUTS,
+        ];
         crate::features::operations::main_commands(self.page)
             .into_iter()
             .chain(others.map(commands::Definition::command))

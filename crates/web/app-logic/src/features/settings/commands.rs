@@ -19,6 +19,7 @@ use crate::{
 /// The commands for the cluster as a whole, and for the page's dialogs.
 pub(crate) static CLUSTER_COMMANDS: &[&Definition] = &[
     &NEW_CLUSTER,
+    &YOUR_CLUSTERS,
     &LEARN,
     &FIND_SYMPTOM,
     &LAB,
@@ -35,7 +36,7 @@ pub(crate) static CLUSTER_COMMANDS: &[&Definition] = &[
 
 /// The sections of the settings menu: the cluster, its files, and the page.
 pub static SETTINGS_MENU_SECTIONS: [&[&Definition]; 3] = [
-    &[&CLUSTER_SETTINGS, &NEW_CLUSTER, &USE_REAL_DISKS],
+    &[&CLUSTER_SETTINGS, &NEW_CLUSTER, &YOUR_CLUSTERS, &USE_REAL_DISKS],
     &[&SAVE_RECORDING, &SAVE_DISKS],
     &[&OPEN_PRESENTER_VIEW, &SHORTCUTS],
 ];
@@ -99,6 +100,15 @@ pub static NEW_CLUSTER: Definition = Definition {
     label: key!("menu-new-cluster"),
     needs: Needs::Nothing,
     ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::NewCluster)))
+};
+
+/// Opens the list of saved clusters.
+pub static YOUR_CLUSTERS: Definition = Definition {
+    id: "your-clusters",
+    icon: "disk",
+    label: key!("clusters-title"),
+    needs: Needs::Nothing,
+    ..Definition::new(|_, ()| Ok(Msg::Open(Overlay::Clusters)))
 };
 
 /// Starts a new cluster from the past state that is being viewed.

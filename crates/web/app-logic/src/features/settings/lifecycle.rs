@@ -1,6 +1,5 @@
 //! What the user can do with the cluster as a whole. The model carries it out.
 
-use protocol::ClusterName;
 use types::settings::Settings;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -24,10 +23,6 @@ pub enum LifecycleMsg {
     Reload,
     /// Opens the cluster without the URL's settings.
     OpenPlainUrl,
-    /// Selects a saved cluster for deletion, or clears the selection.
-    Choose(Option<ClusterName>),
-    /// Deletes the chosen cluster.
-    Delete,
     /// Downloads the recording of the run as a file.
     SaveRecording,
     /// Downloads the disks of all stores as a file.

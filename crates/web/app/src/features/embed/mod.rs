@@ -18,6 +18,7 @@ use crate::{
         data::DataTable,
         lessons::{LessonControls, LessonPanel, StepViews},
         logs::Logs,
+        notices::RepetitionNote,
         operations::Toolbar,
         playback::OutageLinks,
         regions::RegionBar,
@@ -116,6 +117,7 @@ fn Footer(FooterProps { figure }: &FooterProps) -> Html {
                 } else if !figure.has_lesson {
                     <Caption compact=true />
                 }
+                <RepetitionNote />
                 <OutageLinks />
             </div>
             if figure.has_toolbar {

@@ -11,6 +11,7 @@ use app_logic::{
 };
 use i18n::{Key, Locale, key};
 use protocol::OpenError;
+use types::release::OtherRelease;
 use ui::{Button, Variant, browser::may_take_focus};
 use web_sys::HtmlElement;
 use yew::prelude::*;
@@ -116,6 +117,8 @@ fn remedies(phase: &Phase) -> Vec<Remedy> {
     let reload = Remedy::new("reload", key!("blocked-reload"), LifecycleMsg::Reload);
     let new_cluster =
         Remedy::new("blocked-new", key!("blocked-new"), Msg::Open(Overlay::NewCluster));
+    let clusters =
+        Remedy::new("blocked-clusters", key!("clusters-title"), Msg::Open(Overlay::Clusters));
     let save_disks = Remedy::new("save-disks", key!("banner-save"), LifecycleMsg::SaveDisks);
     let save_recording =
         Remedy::new("save-recording", key!("menu-download-recording"), LifecycleMsg::SaveRecording);
@@ -131,13 +134,16 @@ fn remedies(phase: &Phase) -> Vec<Remedy> {
             vec![Remedy::new("plain-address", key!("blocked-plain"), LifecycleMsg::OpenPlainUrl)]
         }
         Phase::Died(_) => vec![restart],
-        Phase::NoWorker(_) | Phase::CannotOpen(OpenError::Newer { .. }) => {
-            vec![reload]
-        }
+        Phase::NoWorker(_) => vec![reload],
         Phase::CannotOpen(OpenError::Settings(_)) => vec![restart, new_cluster],
-        Phase::CannotOpen(OpenError::Older { .. }) => vec![new_cluster, save_disks, save_recording],
+        Phase::CannotOpen(OpenError::OtherRelease(OtherRelease::Newer)) => {
+            vec![reload, clusters, new_cluster]
+        }
+        Phase::CannotOpen(OpenError::OtherRelease(OtherRelease::Older)) => {
+            vec![clusters, new_cluster]
+        }
         Phase::CannotOpen(OpenError::Corrupt { .. } | OpenError::Browser { .. }) => {
-            vec![restart, new_cluster, save_disks, save_recording]
+            vec![restart, clusters, new_cluster, save_disks, save_recording]
         }
     }
 }

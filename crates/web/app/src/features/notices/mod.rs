@@ -2,11 +2,12 @@
 
 mod blocking_screen;
 mod notice;
+mod repetition;
 mod waits;
 mod warnings;
 
 use app_logic::{
-    Msg, Page,
+    Msg, Page, commands,
     features::{
         notices::{describe_page_notice, describe_setup_error},
         settings::LifecycleMsg,
@@ -27,9 +28,14 @@ use self::{
     waits::{OpenAnotherCluster, SlowStorageWarning},
     warnings::{ElectionWarning, SettingsWarning, StorageWarning},
 };
-use crate::hooks::{use_dispatch, use_selector, use_translation};
+use crate::{
+    features::commands::CommandButton,
+    hooks::{use_dispatch, use_selector, use_translation},
+};
 
-pub use self::{blocking_screen::BlockingScreen, waits::DownloadWarning};
+pub use self::{
+    blocking_screen::BlockingScreen, repetition::RepetitionNote, waits::DownloadWarning,
+};
 
 /// The stack of open notices and warnings.
 #[component]
@@ -51,6 +57,10 @@ pub fn Notices() -> Html {
                 { elide_middle(&notice_text(&t, what), MAX_MESSAGE_CHARS) }
                 if *what == PageNotice::Notice(protocol::Notice::DiskLocked) {
                     <OpenAnotherCluster />
+                }
+                if *what == PageNotice::Notice(protocol::Notice::SameName) {
+                    { " " }
+                    <CommandButton command={commands::YOUR_CLUSTERS.command()} small=true />
                 }
                 if let Some(error) = what.storage_error() {
                     { " " }

@@ -9,8 +9,8 @@ use app_logic::{
     },
 };
 use i18n::{key, message};
-use protocol::{ClusterName, DiskKind, StorageUse};
-use ui::{Button, Variant, browser};
+use protocol::{DiskKind, StorageUse};
+use ui::{Button, browser};
 use yew::prelude::*;
 
 use super::{notice::Notice, waits::use_reload};
@@ -18,9 +18,6 @@ use crate::{
     features::commands::CommandButton,
     hooks::{use_dispatch, use_selector, use_translation},
 };
-
-/// Maximum number of other clusters that are offered for deletion.
-const MAX_OTHER_CLUSTERS: usize = 5;
 
 /// Returns whether the user has closed the warning about `cause`, and the listener that closes it.
 #[hook]
@@ -37,8 +34,7 @@ pub(super) fn use_dismissal<T: Clone + PartialEq + 'static>(
 pub(super) fn StorageWarning() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let usage =
-        use_selector(|page| page.session.storage.full.as_ref().map(|(usage, _)| usage.clone()));
+    let usage = use_selector(|page| page.session.storage.full.clone());
     let fallback_reason = use_selector(|page| match &page.session.storage.disks {
         Some(DiskKind::Memory { reason }) => Some(reason.clone()),
         _ => None,
@@ -64,8 +60,8 @@ pub(super) fn StorageWarning() -> Html {
             <p><b>{ t.t(title) }</b>{ " " }{ t.t(text) }</p>
             <p class="notice__detail" data-testid="banner-reason">{ detail }</p>
             <div class="notice__actions">
-                if let Some(usage) = &*usage {
-                    <DeleteButtons clusters={usage.others.clone()} />
+                if usage.is_some() {
+                    <CommandButton command={commands::YOUR_CLUSTERS.command()} small=true />
                 }
                 if is_secure {
                     <Button small=true test_id="banner-retry" onclick={reload}>
@@ -83,38 +79,6 @@ pub(super) fn StorageWarning() -> Html {
 
 fn megabytes(usage: &StorageUse) -> String {
     usage.bytes.map(|bytes| format!("{} MB", bytes.div_ceil(1 << 20))).unwrap_or_default()
-}
-
-#[derive(Properties, PartialEq)]
-struct DeleteButtonsProps {
-    clusters: Vec<ClusterName>,
-}
-
-/// Offers to delete other clusters, with a confirmation.
-#[component]
-fn DeleteButtons(props: &DeleteButtonsProps) -> Html {
-    let t = use_translation();
-    let dispatch = use_dispatch();
-    let chosen = use_selector(|page| page.session.storage.full.as_ref()?.1.clone());
-    html! {
-        if let Some(cluster) = &*chosen {
-            <Button small=true variant={Variant::Danger} test_id="banner-delete-yes"
-                onclick={dispatch.on(LifecycleMsg::Delete)}>
-                { t.t(message!("banner-delete-yes", cluster = cluster.as_str())) }
-            </Button>
-            <Button small=true test_id="banner-delete-no"
-                onclick={dispatch.on(LifecycleMsg::Choose(None))}>
-                { t.t(key!("cancel")) }
-            </Button>
-        } else {
-            for cluster in props.clusters.iter().take(MAX_OTHER_CLUSTERS) {
-                <Button small=true test_id="banner-delete"
-                    onclick={dispatch.on(LifecycleMsg::Choose(Some(cluster.clone())))}>
-                    { t.t(message!("banner-delete", cluster = cluster.as_str())) }
-                </Button>
-            }
-        }
-    }
 }
 
 /// The settings prevent the election of a leader.

@@ -12,6 +12,7 @@ use crate::{
     features::{
         caption::Caption,
         logs::Logs,
+        notices::RepetitionNote,
         playback::{Clock, PlayButton, RunStatus},
         regions::RegionBar,
         stage::Stage,
@@ -35,7 +36,10 @@ pub fn PresenterPage() -> Html {
     html! {
         <main class="presenter" data-testid="presenter" aria-busy={is_loading.to_string()}>
             <h1 class="visually-hidden">{ t.t(key!("brand-name")) }</h1>
-            <div class="presenter__caption" data-testid="headline"><Caption /></div>
+            <div class="presenter__caption" data-testid="headline">
+                <Caption />
+                <RepetitionNote />
+            </div>
             <div class="presenter__regions"><RegionBar /></div>
             <div class="presenter__stage"><Stage /></div>
             <div class="presenter__details">

@@ -117,8 +117,8 @@ setting-error-no-such-choice = { $setting }: “{ $text }” is not one of { $ch
 setting-error-out-of-range = { $setting }: { $value } is not between { $min } and { $max }.
 setting-error-order = { $smaller } is too large relative to { $larger }.
 
-open-newer = This page is out of date: { $reason }.
-open-older = The page was updated: { $reason }. Download the cluster's data or start a new cluster.
+open-newer = A newer version of the playground saved it. Reload to update, or open it in that version.
+open-older = An older version of the playground saved it, and only that version can open it.
 open-corrupt = The saved data cannot be read: { $reason }
 open-browser = Browser error: { $reason }
 open-file-title = Open a file
@@ -195,3 +195,25 @@ key-close = close, cancel or exit the tool
 key-mouse = Double-click a store to crash or restart it. Right-click or long-press for its menu.
 key-present = Presentation view
 key-present-steps = previous or next event, in the presentation view
+
+clusters-title = Your clusters
+clusters-explained = These clusters are saved in this browser.
+clusters-none = No cluster is saved in this browser.
+clusters-loading = Reading the browser’s storage…
+clusters-failed = The browser’s storage cannot be read: { $reason }
+clusters-summary = { $preset } · { $stores ->
+        [one] 1 store
+       *[other] { $stores } stores
+    } · { $operations ->
+        [one] 1 read or write
+       *[other] { $operations } reads and writes
+    }
+clusters-older = Saved by an older version, which alone can open it
+clusters-newer = Saved by a newer version
+clusters-current = This tab
+clusters-in-use = In use
+clusters-engine = Engine { $engine }
+clusters-open = Open
+clusters-delete = Delete…
+clusters-delete-yes = Delete all its data
+clusters-close-first = A tab is using this cluster. Close that tab, or open another cluster in it.

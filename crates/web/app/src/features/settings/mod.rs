@@ -2,6 +2,7 @@
 
 mod checkbox;
 mod cluster_settings;
+mod clusters;
 mod fields;
 mod menu;
 mod new_cluster;
@@ -13,8 +14,8 @@ use yew::prelude::*;
 
 pub use self::open_file::OpenFile;
 use self::{
-    cluster_settings::ClusterSettings, menu::SettingsMenu, new_cluster::NewCluster,
-    shortcuts::Shortcuts,
+    cluster_settings::ClusterSettings, clusters::Clusters, menu::SettingsMenu,
+    new_cluster::NewCluster, shortcuts::Shortcuts,
 };
 use crate::hooks::use_selector;
 
@@ -25,6 +26,7 @@ pub fn SettingsDialogs() -> Html {
         Some(Overlay::SettingsMenu) => html! { <SettingsMenu /> },
         Some(Overlay::Settings) => html! { <ClusterSettings /> },
         Some(Overlay::NewCluster) => html! { <NewCluster /> },
+        Some(Overlay::Clusters) => html! { <Clusters /> },
         Some(Overlay::Shortcuts) => html! { <Shortcuts /> },
         _ => Html::default(),
     }

@@ -15,7 +15,7 @@ pub(super) fn judge(playback: &Playback, task: &Task) -> Result<Judgment, Replay
     let segment = last_segment(&playback.encode_recording())?;
     let challenge = PreparedChallenge::open(task).map_err(prepare_error)?;
     let played =
-        challenge.replay_segment(&segment, &|| false).map_err(|_| ReplayError::OtherChallenge)?;
+        challenge.check_run(&segment, &|| false).map_err(|_| ReplayError::OtherChallenge)?;
     Ok(played.into())
 }
 

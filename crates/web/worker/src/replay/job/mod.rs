@@ -6,14 +6,15 @@ mod figure;
 use std::fmt::Display;
 
 use cluster::{
-    Recording, Server,
+    Recording, RecordingError, Server,
     replay::{Continuation, Divergence, Goal, Playback, SeekError, SegmentEnd},
 };
 use frames::Frame;
 use mutants::RULE_REGISTRIES;
 use protocol::{
     Answer, Hashes, OtherRun, Overview, Query, QueryError, ReplayError, ReplayJob, ReplayMoment,
-    ReplayResult, StoreHash, shared_figure::LinkPayload,
+    ReplayResult, StoreHash,
+    shared_figure::{LinkPayload, SharedFigure},
 };
 use scenario::{Host, Scenario, StagedRun, bug, course};
 use types::{time::VirtualTime, verdict::HistoryCheck};
@@ -49,7 +50,7 @@ impl Findings {
 
     /// Replays the last segment of `recording` with the checks, whose results it does not contain.
     fn check(&mut self, recording: Recording, on_progress: OnProgress) -> Result<(), Divergence> {
-        let mut run = Continuation::new(recording, RULE_REGISTRIES)?;
+        let mut run = Continuation::new(recording, RULE_REGISTRIES);
         let (begin, end) = run.progress();
         for now in sample_times(begin, end) {
             run = run.advance(now)?;
@@ -70,7 +71,7 @@ fn update_recording(
     match recording {
         JobRecording::Known => {}
         JobRecording::Other(bytes) => {
-            let recording = Recording::decode_any(bytes).map_err(unreadable)?;
+            let recording = Recording::decode_any(bytes).map_err(recording_error)?;
             *playback = Some(Playback::new(recording, RULE_REGISTRIES));
         }
         JobRecording::Continued { next, chunks } => {
@@ -93,12 +94,12 @@ fn record_run(
         OtherRun::BuiltIn(id) => Scenario::built_in(id)
             .ok_or_else(|| prepare_error(format!("unknown scenario {id:?}")))?,
         OtherRun::Recording(bytes) => {
-            let payload = LinkPayload::decode(bytes);
-            if let Some(figure) = payload.figure {
+            let (recording, figure) = decode_run(bytes)?;
+            if let Some(figure) = figure {
                 found.overview.stages = figure.to_stages();
                 found.moment = found.overview.stages.times.first().copied().map(Goal::Time);
             }
-            return Recording::decode_any(&payload.recording).map_err(unreadable);
+            return Ok(recording);
         }
         OtherRun::Bug { bug, has_bug } => {
             let run = bug::run_demo(bug, *has_bug, RULE_REGISTRIES).map_err(prepare_error)?;
@@ -120,6 +121,19 @@ fn record_run(
     };
     let run = scenario::run(&scenario, RULE_REGISTRIES, on_progress).map_err(prepare_error)?;
     Ok(found.take_stages(run))
+}
+
+/// Decodes a recording file, or the payload of a link.
+pub(crate) fn decode_run(bytes: &[u8]) -> Result<(Recording, Option<SharedFigure>), ReplayError> {
+    let payload = LinkPayload::decode(bytes).map_err(ReplayError::OtherRelease)?;
+    Ok((Recording::decode_any(&payload.recording).map_err(recording_error)?, payload.figure))
+}
+
+pub(crate) fn recording_error(error: RecordingError) -> ReplayError {
+    match error {
+        RecordingError::OtherRelease(release) => ReplayError::OtherRelease(release),
+        error => unreadable(error),
+    }
 }
 
 fn unreadable(reason: impl Display) -> ReplayError {
@@ -209,10 +223,17 @@ fn build_overview(
     mut found: Findings,
     on_progress: OnProgress,
 ) -> Result<Box<Overview>, ReplayError> {
-    let mut frames = sample_frames(playback, on_progress)?;
+    let is_stored = matches!(run, OtherRun::Recording(_));
+    let mut frames = match sample_frames(playback, on_progress) {
+        Err(ReplayError::Diverged { .. }) if is_stored => {
+            playback.repeat_last_segment().map_err(to_replay_error)?;
+            sample_frames(playback, on_progress)?
+        }
+        frames => frames?,
+    };
     let last = frames.last_mut().ok_or_else(no_position_error)?;
     // The checks need a second replay, which only an injected bug or a lost disk is worth.
-    if matches!(run, OtherRun::Recording(_)) && !last.incidents.is_empty() {
+    if is_stored && !last.incidents.is_empty() {
         let recording = playback.recording_up_to_position().ok_or_else(no_position_error)?;
         found.check(recording, on_progress).map_err(|error| to_replay_error(error.into()))?;
     }
@@ -253,9 +274,7 @@ fn to_replay_error(error: SeekError) -> ReplayError {
         SeekError::NotFound(until) => ReplayError::NotFound(until),
         SeekError::BranchTooLong => ReplayError::BranchTooLong,
         SeekError::NoSuchSubject => ReplayError::NoSuchSubject,
-        SeekError::Diverged(Divergence::EngineMismatch { found, known, .. }) => {
-            ReplayError::OtherEngine { found, known }
-        }
+        SeekError::Unrepeatable(error) => recording_error(error),
         SeekError::Diverged(divergence) => ReplayError::Diverged { reason: divergence.to_string() },
     }
 }
@@ -328,23 +347,5 @@ fn to_hashes(end: &SegmentEnd) -> Hashes {
         run: end.run,
         conductor: end.conductor,
         stores: stores.collect(),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use types::ENGINE_VERSION;
-
-    use super::*;
-
-    #[test]
-    fn recording_of_other_engine_names_both_versions() {
-        let file = include_bytes!("../../../../../../tests/fixtures/run.recording");
-        let mut recording = Recording::decode(file).expect("the fixture is a recording");
-        for segment in &mut recording.segments {
-            segment.engine_version = 7;
-        }
-        let result = seek(&mut Playback::new(recording, RULE_REGISTRIES), Goal::End);
-        assert_eq!(result, Err(ReplayError::OtherEngine { found: 7, known: ENGINE_VERSION }));
     }
 }

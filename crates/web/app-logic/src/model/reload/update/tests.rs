@@ -241,8 +241,8 @@ fn only_the_cancel_button_gives_up_the_moves_of_a_challenge() {
 
 #[test]
 fn challenge_restarts_if_its_saved_run_is_damaged() {
-    let refused =
-        FromConductor::Scripted(Err(protocol::ScriptFailure::Replay("damaged".to_owned())));
+    let damaged = protocol::ReplayError::Recording { reason: "damaged".to_owned() };
+    let refused = FromConductor::Scripted(Err(protocol::ScriptFailure::Replay(damaged)));
     for event in [Event::Conductor(Box::new(refused)), Event::ConductorExited("panic".to_owned())] {
         let (mut model, _) = open_challenge(saved_state_of_solved_challenge());
         assert_eq!(model.update(event, 0.0), [Effect::StartWorker]);

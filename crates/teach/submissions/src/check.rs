@@ -1,0 +1,259 @@
+//! Gives the verdict of a submitted link.
+//!
+//! The link is untrusted. A verdict comes only from its actions and their times, on the
+//! instructor's setup. Its settings, disks, late responses and process failures never enter it.
+
+use std::mem::discriminant;
+
+use cluster::{
+    ExternalInput, Position, RecordedInput, Recording, RecordingError, Segment,
+    replay::{Continuation, Divergence, Feed},
+};
+use mutants::RULE_REGISTRIES;
+use scenario::challenge::Moves;
+use teach_types::link::{MAX_LENGTH, PREFIX, decode_fragment, encode_fragment};
+use types::{
+    ENGINE_VERSION,
+    release::OtherRelease,
+    settings::{Settings, TABLE},
+    time::VirtualTime,
+};
+
+use crate::{
+    Ending, LinkVerdict, Played, PreparedChallenge, Refusal, Submission, Unchecked,
+    play::{OnDifference, Player, Stopped},
+};
+
+/// Maximum number of events in a run. Longer runs are not checked. Five idle stores take over an
+/// hour to produce this many events.
+const MAX_EVENTS: u64 = 2_000_000;
+/// Maximum number of recorded inputs, such as actions and single-step commands, in a run.
+const MAX_INPUTS: usize = 20_000;
+/// Maximum decompressed size of a link's recording. A larger recording is treated as corrupt.
+const MAX_UNPACKED_BYTES: usize = 1 << 20;
+/// The number of timeout checks while a link's own run is replayed.
+const REPLAY_SLICES: u64 = 1_000;
+
+const RUN_TOO_LONG: LinkVerdict = LinkVerdict::Unchecked(Unchecked::TooLong);
+
+impl PreparedChallenge {
+    /// Checks one submission. The check stops as soon as `is_overdue` returns true.
+    ///
+    /// # Panics
+    ///
+    /// Panics if a store panics, which some injected bugs cause.
+    #[must_use]
+    pub fn check(&self, submission: &Submission, is_overdue: &dyn Fn() -> bool) -> LinkVerdict {
+        match decode_segment(submission).and_then(|segment| self.check_run(&segment, is_overdue)) {
+            Ok(played) => LinkVerdict::Played(Box::new(played)),
+            Err(outcome) => outcome,
+        }
+    }
+
+    /// The moves of a run of this challenge, up to the time `end`.
+    #[must_use]
+    pub fn moves<'a>(&'a self, segment: &'a Segment, end: VirtualTime) -> Moves<'a> {
+        let start = self.host.conductor.now();
+        Moves { segment, start, end, goal: &self.goal, rule_registries: RULE_REGISTRIES }
+    }
+
+    /// Like [`Self::check`], for a run that is already decoded.
+    ///
+    /// # Errors
+    ///
+    /// Fails if `segment` is not a run of this challenge, or if it cannot be checked.
+    pub fn check_run(
+        &self,
+        segment: &Segment,
+        is_overdue: &dyn Fn() -> bool,
+    ) -> Result<Played, LinkVerdict> {
+        check_settings(&segment.saved.settings, &self.saved.settings)?;
+        if segment.saved != self.saved {
+            return Err(Refusal::OtherStart.into());
+        }
+        let refusal = match self.replay(segment, is_overdue) {
+            Ok(played) => return Ok(played),
+            Err(Stopped::TooLong) => return Err(RUN_TOO_LONG),
+            Err(Stopped::Refused(refusal)) => refusal,
+        };
+        // If this engine produces the link's own run, no change of its behavior explains that.
+        if final_hash(segment, is_overdue)? == Some(segment.end.run_hash) {
+            if segment.start_hash == self.start_hash {
+                return Err(refusal.into());
+            }
+            // Only the hash of the start differs, because it depends on a format.
+            let mut same_run = Segment { start_hash: self.start_hash, ..segment.clone() };
+            same_run.end.run_hash = final_hash(&same_run, is_overdue)?.ok_or(refusal)?;
+            return self.check_run(&same_run, is_overdue);
+        }
+        if segment.engine_version > ENGINE_VERSION {
+            return Err(LinkVerdict::Unchecked(Unchecked::OtherRelease(OtherRelease::Newer)));
+        }
+        self.repeat(segment, is_overdue)
+    }
+
+    /// Plays a run that must be the recorded one, event for event.
+    fn replay(&self, segment: &Segment, is_overdue: &dyn Fn() -> bool) -> Result<Played, Stopped> {
+        let inputs = self.inputs_after_same_setup(segment).map_err(Stopped::Refused)?;
+        let mut player = Player::new(self, Feed::new(inputs, segment.end.position()));
+        player.host.conductor.stop_recording();
+        let played = player.play(OnDifference::Refuse, is_overdue)?;
+        // If the hashes differ, opening the link would show a different run from the one that was
+        // just checked.
+        if player.host.conductor.run_hash() != segment.end.run_hash {
+            return Err(Stopped::Refused(Refusal::OtherRun));
+        }
+        Ok(self.compare_with_correct_raft(played, segment))
+    }
+
+    /// Repeats the actions of a run that another engine has recorded. Only a win is a result,
+    /// because the student may have won with that engine.
+    fn repeat(
+        &self,
+        segment: &Segment,
+        is_overdue: &dyn Fn() -> bool,
+    ) -> Result<Played, LinkVerdict> {
+        let not_won = |verdict: LinkVerdict, skipped| {
+            LinkVerdict::Unchecked(Unchecked::NotRepeated { verdict: verdict.into(), skipped })
+        };
+        let feed = self.feed_after_similar_setup(segment);
+        let mut player = Player::new(self, feed.map_err(|refusal| not_won(refusal.into(), None))?);
+        let played = match player.play(OnDifference::Continue, is_overdue) {
+            Ok(played) => played,
+            Err(Stopped::TooLong) => return Err(RUN_TOO_LONG),
+            Err(Stopped::Refused(refusal)) => return Err(not_won(refusal.into(), None)),
+        };
+        let run = player.feed.into_recording(&mut player.host.conductor).or(Err(RUN_TOO_LONG))?;
+        let mut played = self.compare_with_correct_raft(played, &run.segments[0]);
+        if played.ending != Ending::Reached {
+            return Err(not_won(LinkVerdict::Played(played.into()), player.skipped));
+        }
+        played.repeated_run = Some(encode_fragment(&run.encode_link()));
+        Ok(played)
+    }
+
+    /// In a challenge with a bug, a win must be caused by that bug.
+    fn compare_with_correct_raft(&self, mut played: Played, segment: &Segment) -> Played {
+        let damage = played.damage.take();
+        if self.has_bug && played.ending == Ending::Reached {
+            if self.moves(segment, played.at).judge(damage).is_won() {
+                played.damage = damage;
+            } else {
+                played.ending = Ending::NotCausedByBug;
+            }
+        }
+        played
+    }
+
+    /// Returns the inputs that follow the challenge's setup. Fails if the segment has another one.
+    fn inputs_after_same_setup(&self, segment: &Segment) -> Result<Vec<RecordedInput>, Refusal> {
+        let mut inputs = segment.inputs.iter().filter(|input| input.is_manual()).peekable();
+        let ends_early = self.is_during_setup(segment.end.position());
+        for expected in &self.prepared {
+            match inputs.next() {
+                Some(input) if input == expected => {}
+                None if ends_early => return Err(Refusal::EndsEarly),
+                _ => return Err(Refusal::OtherStart),
+            }
+        }
+        if inputs.peek().is_some_and(|input| self.is_during_setup(input.at)) {
+            return Err(Refusal::OtherStart);
+        }
+        if ends_early {
+            return Err(Refusal::EndsEarly);
+        }
+        Ok(inputs.cloned().collect())
+    }
+
+    /// Returns what follows the setup in the run of another engine. The setup waits for conditions,
+    /// so its actions may have had other times and targets. The student's actions keep their
+    /// distances from it, and from each other.
+    fn feed_after_similar_setup(&self, segment: &Segment) -> Result<Feed, Refusal> {
+        let kind = |recorded: &RecordedInput| match &recorded.input {
+            ExternalInput::Act(action) => Some(discriminant(action)),
+            _ => None,
+        };
+        let mut inputs = segment.inputs.iter().filter(|input| input.is_manual()).peekable();
+        // The recorded time `from` corresponds to the time `to` in the new run.
+        let (mut from, mut to) = (self.saved.now, self.saved.now);
+        for expected in self.prepared.iter().filter(|expected| kind(expected).is_some()) {
+            match inputs.find(|input| kind(input).is_some()) {
+                Some(found) if kind(found) == kind(expected) => {
+                    (from, to) = (found.at.now, expected.at.now);
+                }
+                _ => return Err(Refusal::OtherStart),
+            }
+        }
+        let first = inputs.peek().map_or(segment.end.now, |input| input.at.now);
+        let start = self.host.conductor.now();
+        if to.plus(first.since(from)) < start {
+            (from, to) = (first, start);
+        }
+        let shift = |at: Position| Position { now: to.plus(at.now.since(from)), ..at };
+        let inputs = inputs.map(|input| RecordedInput { at: shift(input.at), ..input.clone() });
+        Ok(Feed::new(inputs, shift(segment.end.position())))
+    }
+
+    /// Whether `at` precedes the state that students start from.
+    fn is_during_setup(&self, at: Position) -> bool {
+        let conductor = &self.host.conductor;
+        (at.seq, at.closed) < (conductor.event().seq, true) || at.now < conductor.now()
+    }
+}
+
+/// The hash that this engine reaches with the segment's own inputs, if it can follow them.
+fn final_hash(
+    segment: &Segment,
+    is_overdue: &dyn Fn() -> bool,
+) -> Result<Option<u64>, LinkVerdict> {
+    let mut run = Continuation::new(Recording { segments: vec![segment.clone()] }, RULE_REGISTRIES);
+    let (begin, end) = run.progress();
+    for slice in 1..=REPLAY_SLICES {
+        if is_overdue() {
+            return Err(RUN_TOO_LONG);
+        }
+        match run.advance(begin.plus(end.since(begin) * slice / REPLAY_SLICES)) {
+            Ok(advanced) => run = advanced,
+            Err(Divergence::RunHash { found, .. }) => return Ok(Some(found)),
+            Err(_) => return Ok(None),
+        }
+    }
+    Ok(Some(segment.end.run_hash))
+}
+
+fn check_settings(found: &Settings, wanted: &Settings) -> Result<(), Refusal> {
+    match TABLE.iter().find(|spec| spec.get(found) != spec.get(wanted)) {
+        None => Ok(()),
+        Some(spec) => Err(Refusal::Setting {
+            name: spec.name,
+            found: spec.format(spec.get(found)),
+            wanted: spec.format(spec.get(wanted)),
+        }),
+    }
+}
+
+/// Decodes the recorded run in a submission's link. The recording must have exactly one segment.
+fn decode_segment(submission: &Submission) -> Result<Segment, LinkVerdict> {
+    let fragment = match &submission.runs[..] {
+        [] => return Err(LinkVerdict::Unchecked(Unchecked::NoLink)),
+        [only] if only.len() > MAX_LENGTH => return Err(RUN_TOO_LONG),
+        [only] => only,
+        _ => return Err(LinkVerdict::Unchecked(Unchecked::SeveralLinks)),
+    };
+    let unreadable = |error| {
+        LinkVerdict::Unchecked(match error {
+            RecordingError::OtherRelease(release) => Unchecked::OtherRelease(release),
+            _ => Unchecked::Damaged(fragment.len() - PREFIX.len()),
+        })
+    };
+    let bytes = decode_fragment(fragment).and_then(Result::ok).unwrap_or_default();
+    let chunks = Recording::decompress_link(&bytes, MAX_UNPACKED_BYTES).map_err(unreadable)?;
+    let recording = Recording::decode(&chunks).map_err(unreadable)?;
+    let Ok([segment]) = <[Segment; 1]>::try_from(recording.segments) else {
+        return Err(Refusal::OtherStart.into());
+    };
+    if segment.end.seq > MAX_EVENTS || segment.inputs.len() > MAX_INPUTS {
+        return Err(RUN_TOO_LONG);
+    }
+    Ok(segment)
+}

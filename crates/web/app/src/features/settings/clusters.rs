@@ -1,0 +1,85 @@
+//! The list of saved clusters.
+
+use app_logic::{
+    Msg,
+    features::clusters::{ClusterRow, ClustersMsg},
+};
+use i18n::{key, message};
+use ui::{Button, Dialog, Variant};
+use yew::prelude::*;
+
+use crate::hooks::{use_dispatch, use_selector, use_translation};
+
+#[component]
+pub(super) fn Clusters() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let rows = use_selector(ClusterRow::all);
+    let note = use_selector(|page| match &page.clusters.list {
+        None => message!("clusters-loading"),
+        Some(Err(reason)) => message!("clusters-failed", reason = reason.as_str()),
+        Some(Ok(list)) if list.is_empty() => message!("clusters-none"),
+        Some(Ok(_)) => message!("clusters-explained"),
+    });
+    html! {
+        <Dialog class="settings" test_id="clusters" title={t.t(key!("clusters-title"))}
+            onclose={dispatch.on(Msg::Close)}>
+            <p class="muted" role="status">{ t.translate(&note) }</p>
+            <ul class="clusters">
+                for row in rows.iter() {
+                    <Row key={row.name.as_str()} row={row.clone()} />
+                }
+            </ul>
+        </Dialog>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct RowProps {
+    row: ClusterRow,
+}
+
+#[component]
+fn Row(RowProps { row }: &RowProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let chosen = use_selector(|page| page.clusters.chosen.clone());
+    let is_chosen = chosen.as_ref().as_ref() == Some(&row.name);
+    let name = row.name.without_engine();
+    // *Cancel* takes the place of *Delete*, so that a double click deletes nothing.
+    let (label, choice) = if is_chosen {
+        (key!("cancel"), None)
+    } else {
+        (key!("clusters-delete"), Some(row.name.clone()))
+    };
+    html! {
+        <li class="clusters__row" data-testid="stored-cluster"
+            data-cluster={row.name.as_str().to_owned()}>
+            <div class="clusters__text">
+                <b class="mono">{ name.as_str() }</b>
+                if let Some(badge) = &row.badge {
+                    { " " }<span class="badge">{ t.translate(badge) }</span>
+                }
+                <p class="muted">{ t.translate(&row.description) }</p>
+            </div>
+            <div class="clusters__actions" role="group" aria-label={name.as_str().to_owned()}>
+                if is_chosen {
+                    <Button small=true variant={Variant::Danger} test_id="cluster-delete-yes"
+                        onclick={dispatch.on(ClustersMsg::Delete)}>
+                        { t.t(key!("clusters-delete-yes")) }
+                    </Button>
+                } else if let Some(url) = &row.url {
+                    <Button small=true test_id="cluster-open"
+                        onclick={dispatch.on(Msg::Navigate(url.clone()))}>
+                        { t.t(key!("clusters-open")) }
+                    </Button>
+                }
+                <Button small=true test_id="cluster-delete"
+                    disabled_reason={row.undeletable_reason.map(|key| AttrValue::from(t.t(key)))}
+                    onclick={dispatch.on(ClustersMsg::Choose(choice))}>
+                    { t.t(label) }
+                </Button>
+            </div>
+        </li>
+    }
+}
