@@ -160,6 +160,7 @@ mod tests {
         for name in ["a.md", ".DS_Store", "._a.md", ".#a.md", "#a.md#", "a.md~", "Thumbs.db"] {
             files.add(&format!("课程 notes/{name}"), Vec::new());
         }
+        files.add(".trunk-lock", Vec::new());
         let dir = exec::report_dir("stray-files")?;
         files.write(&dir)?;
         assert_eq!(Vec::from_iter(Files::from_dir(&dir)?.names()), ["课程 notes/a.md"]);

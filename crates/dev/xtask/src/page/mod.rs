@@ -166,11 +166,24 @@ pub(crate) fn build_release(steps: &mut Steps) -> Result<()> {
     let trunk = Trunk::prepare(Profile::Release, steps)?;
     trunk.build(&dist_dir(), steps)?;
     lab::add_to_site(&trunk, &dist_dir(), steps)?;
+    remove_trunk_locks(&dist_dir())?;
     // Trunk's hook has listed only the playground's crates.
     let mut licenses = Files::default();
     licenses.add_licenses(&["programs", "lab-app"])?;
     licenses.write(&dist_dir())?;
     book::build(&dist_dir(), steps)
+}
+
+/// Removes the lock files that Trunk 0.22 leaves in its output, so that `site` is ready to host.
+fn remove_trunk_locks(site: &Path) -> Result<()> {
+    for dir in [site, &site.join(lab::SITE_DIR)] {
+        let lock = dir.join(".trunk-lock");
+        if lock.exists() {
+            std::fs::remove_file(&lock)
+                .with_context(|| format!("cannot remove {}", lock.display()))?;
+        }
+    }
+    Ok(())
 }
 
 /// Trunk's `post_build` hook. Adds the generated files to Trunk's staging directory.
@@ -203,4 +216,24 @@ pub(crate) fn rewrite_staged_files(finish: impl FnOnce(Files) -> Result<Files>) 
     let site = finish(files)?;
     exec::remove_dir(&dir)?;
     site.write(&dir)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn removes_only_the_lock_files() -> Result<()> {
+        let names = [".trunk-lock", "lab/.trunk-lock", "docs/.nojekyll", INDEX_HTML];
+        let mut files = Files::default();
+        for name in names {
+            files.add(name, Vec::new());
+        }
+        let site = exec::report_dir("trunk lock test")?;
+        files.write(&site)?;
+        remove_trunk_locks(&site)?;
+        assert_eq!(names.map(|name| site.join(name).exists()), [false, false, true, true]);
+        // Trunk 0.21 leaves none.
+        remove_trunk_locks(&site)
+    }
 }
