@@ -279,7 +279,7 @@ const PRELUDE_FILE: &str = "e2e-prelude.js";
 
 fn inject_prelude(page: &[u8]) -> Vec<u8> {
     let page = String::from_utf8_lossy(page);
-    // A minified page has no `<head>` tag, so insert the script before the head's first element.
+    // Insert the script before the head's first element, so that it runs first.
     let tags = format!("<script src=\"./{PRELUDE_FILE}\"></script><meta");
     page.replacen("<meta", &tags, 1).into_bytes()
 }
