@@ -14,7 +14,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
       - uses: EmbarkStudios/cargo-deny-action@v2
         with:
           rust-version: "1.100"
@@ -26,12 +26,30 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - run: rustup update stable && rustup default stable
       - run: cargo xtask test
+
+  # The other jobs use the pinned Trunk, and run it only through `cargo xtask`.
+  trunk:
+    strategy:
+      fail-fast: false
+      matrix:
+        # The oldest supported version, and the latest.
+        version: ["0.21.14", "*"]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
+      - run: rustup default 1.100
+      - run: cargo install trunk --locked --version '${{ matrix.version }}'
+      - run: .ci/trunk
 
   test:
     runs-on: ubuntu-24.04
@@ -40,8 +58,8 @@ jobs:
       options: --shm-size 2g
     timeout-minutes: 180
     steps:
-      - uses: actions/checkout@v5
-      - uses: actions/setup-node@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 26
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"

@@ -696,6 +696,7 @@ mod tests {
             assert!(trunk.contains(&format!("trunk-version = \">={min_trunk}\"")));
             assert!(trunk.contains(&format!("wasm_bindgen = \"{bindgen}\"")));
         }
+        assert!(read(".github/workflows/nightly.yml").contains(&format!("[\"{min_trunk}\", ")));
         let cargo = read("Cargo.toml");
         for library in ["wasm-bindgen = ", "wasm-bindgen-cli-support = "] {
             assert!(cargo.contains(&format!("\n{library}\"={bindgen}\"")));
