@@ -20,19 +20,17 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v5
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 26
       - run: rustup default 1.100
       - uses: Swatinem/rust-cache@v2
         with:
           cache-directories: ~/.cache/raft-playground/tools
-      - name: Download the published releases
-        # This enables `pipefail`. An error must not deploy a site without the releases.
-        shell: bash
+      - run: .ci/download-releases releases
         env:
           GH_TOKEN: ${{ github.token }}
-        run: |
-          mkdir releases
-          gh release list --exclude-drafts --limit 1000 --json tagName --jq '.[].tagName' | xargs -r -n 1 gh release download --dir releases --pattern '*.tar.gz'
       - run: cargo xtask release --published releases
       - uses: actions/upload-pages-artifact@v5
         with:

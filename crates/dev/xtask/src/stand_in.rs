@@ -10,8 +10,13 @@ use anyhow::{Context, Result};
 
 /// Writes a program that prints `output`.
 pub(crate) fn write_program(path: &Path, output: &str) -> Result<()> {
+    write_script(path, &format!("echo {output}"))
+}
+
+/// Writes a program that runs the shell commands in `script`.
+pub(crate) fn write_script(path: &Path, script: &str) -> Result<()> {
     fs::create_dir_all(path.parent().context("the program has no directory")?)?;
-    fs::write(path, format!("#!/bin/sh\necho {output}\n"))?;
+    fs::write(path, format!("#!/bin/sh\n{script}\n"))?;
     Ok(fs::set_permissions(path, fs::Permissions::from_mode(0o755))?)
 }
 

@@ -6,6 +6,8 @@ pub(crate) mod engine;
 mod permanent;
 #[cfg(test)]
 mod tests;
+#[cfg(all(test, unix))]
+mod workflow_tests;
 
 use std::path::{Path, PathBuf};
 
