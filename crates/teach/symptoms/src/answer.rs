@@ -29,12 +29,30 @@ impl Course {
         }
     }
 
-    /// Parts of the paths that the course's Go stack traces contain.
-    pub(crate) const fn module_paths(self) -> &'static [&'static str] {
+    /// Parts of the paths in the course's stack traces and test output. A bare `6.824` is not one,
+    /// because durations and timestamps contain it.
+    pub(crate) const fn paths(self) -> &'static [&'static str] {
         match self {
-            Self::TinyKv => &["tinykv/"],
-            Self::Mit => &["6.824", "6.5840", "labrpc"],
-            Self::Etcd => &[],
+            Self::TinyKv => &[
+                "tinykv/",
+                "kv/raftstore",
+                "test_raftstore",
+                "test-raftstore",
+                "raft_paper_test.go",
+                "rawnode_test.go",
+            ],
+            Self::Mit => &[
+                "6.824/",
+                "6.824-golabs",
+                "6.5840/",
+                "6.5840-golabs",
+                "src/raft/",
+                "/raft1/",
+                "/kvraft",
+                "/labrpc",
+                "rsm_test.go",
+            ],
+            Self::Etcd => &["go.etcd.io/", "/raft-rs/"],
         }
     }
 

@@ -1,7 +1,7 @@
 //! The symptoms and tests of one course. Each course is parsed separately, so a catalog cannot
 //! contain entries or advice that the data files mark as belonging to another course.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{collections::BTreeSet, ops::Range};
 
 use i18n::Lang;
 
@@ -11,7 +11,7 @@ use crate::{
         self, CauseEntry, CauseReference, Condition, DataError, SharedData, SymptomEntry,
         TestGroupEntry, Text,
     },
-    input::Input,
+    input::{Input, normalize},
     name::{bare_name, keyword_letters},
     sections::{Section, Sections},
     template::{Match, Template},
@@ -91,24 +91,27 @@ impl Catalog {
         input: &Input,
         sections: &Sections<'a>,
     ) -> Vec<Occurrence<'a>> {
-        let mut by_line = BTreeMap::new();
+        let mut taken: Vec<Range<usize>> = Vec::new();
+        let mut occurrences = Vec::new();
         for symptom in &self.symptoms {
             let Some(matched) = symptom.find_in_output(input, sections) else {
                 continue;
             };
-            let line = input.line_range(matched.all.start);
-            by_line.entry(line.start).or_insert_with(|| {
-                let text = &input.lower[line];
-                let is_fatal = FATAL_MARKERS.iter().any(|marker| text.contains(marker));
-                let section = sections.at(matched.all.start);
-                let test = section.and_then(|section| section.test);
-                let has_passed = section.is_some_and(Section::has_passed);
-                Occurrence { symptom, matched, test, has_passed, is_fatal }
-            });
+            let lines = input.line_range(&matched.all);
+            if taken.iter().any(|other| other.start < lines.end && lines.start < other.end) {
+                continue;
+            }
+            let text = &input.lower[lines.clone()];
+            let is_fatal = FATAL_MARKERS.iter().any(|marker| text.contains(marker));
+            let section = sections.at(matched.all.start);
+            let test = section.and_then(|section| section.test);
+            let has_passed = section.is_some_and(Section::has_passed);
+            occurrences.push(Occurrence { symptom, matched, test, has_passed, is_fatal });
+            taken.push(lines);
         }
-        let mut occurrences: Vec<Occurrence<'_>> = by_line.into_values().collect();
-        occurrences
-            .sort_by_key(|found| (found.has_passed, found.symptom.entry.rank, !found.is_fatal));
+        occurrences.sort_by_key(|found| {
+            (found.has_passed, found.symptom.entry.rank, !found.is_fatal, found.matched.all.start)
+        });
         occurrences
     }
 
@@ -144,7 +147,7 @@ impl Catalog {
 }
 
 fn has_all_words(text: &str, input: &Input) -> bool {
-    let text = text.to_ascii_lowercase();
+    let text = normalize(text).to_ascii_lowercase();
     input.lower.split_whitespace().all(|word| text.contains(word))
 }
 
@@ -162,7 +165,7 @@ impl PossibleCause {
         Ok(Self {
             id,
             entry: entry.clone().for_course(course),
-            clue: reference.clue.clone(),
+            clue: reference.clue.as_ref().unwrap_or(&entry.clue).clone(),
             tests: reference.tests.clone(),
             needs: reference.needs.clone(),
         })
@@ -243,7 +246,7 @@ impl Symptom {
     pub(crate) fn find(&self, input: &Input) -> Option<Match> {
         self.templates
             .iter()
-            .filter_map(|template| template.find(&input.lower, 0))
+            .filter_map(|template| template.find(input, 0))
             .min_by_key(|matched| matched.all.start)
     }
 
@@ -253,7 +256,7 @@ impl Symptom {
         let skip_passed_tests = |template: &Template| {
             let mut from = 0;
             loop {
-                let matched = template.find(&input.lower, from)?;
+                let matched = template.find(input, from)?;
                 match sections.at(matched.all.start) {
                     Some(section) if section.has_passed() => from = section.end,
                     _ => return Some(matched),

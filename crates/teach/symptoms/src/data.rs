@@ -161,9 +161,8 @@ pub(crate) struct CauseReference {
     pub(crate) id: String,
     /// The only course in which this cause applies, or `None` for all courses.
     pub(crate) course: Option<Course>,
-    /// What distinguishes this cause from the symptom's other causes.
-    #[serde(default)]
-    pub(crate) clue: Text,
+    /// What distinguishes this cause from the symptom's other causes, if not its own clue.
+    pub(crate) clue: Option<Text>,
     /// Substrings that select the tests in which this cause is typical.
     #[serde(default)]
     pub(crate) tests: Vec<String>,
@@ -188,6 +187,9 @@ pub(crate) enum Condition {
 #[serde(deny_unknown_fields)]
 pub(crate) struct CauseEntry {
     pub(crate) title: Text,
+    /// The clue for symptoms that do not give one.
+    #[serde(default)]
+    pub(crate) clue: Text,
     pub(crate) check: Text,
     #[serde(default)]
     pub(crate) fix: Text,

@@ -26,8 +26,8 @@ struct Lookup<'a> {
     outcome: MatchQuality,
     found: Vec<Found>,
     sections: Sections<'a>,
-    /// Whether the text contains a path in the course's Go module.
-    has_module_path: bool,
+    /// Whether the text contains the path of one of the course's packages or files.
+    has_path: bool,
 }
 
 /// How well a query matches a course. The fields are in order of importance.
@@ -35,13 +35,14 @@ struct Lookup<'a> {
 struct Score {
     /// A test name counts most, because students copy panic messages from etcd into their own code.
     has_known_test: bool,
+    /// For the same reason, a path counts more than a message. It also identifies the course of a
+    /// Go panic or a race report.
+    has_path: bool,
     outcome: MatchQuality,
     /// Lets the course that explains a keyword win over those that only mention it.
     has_keyword: bool,
     /// Lets a course-specific error win over a Go panic that matches every course.
     lines: usize,
-    /// Identifies the course of a Go panic or race report by its stack trace.
-    has_stack_trace: bool,
 }
 
 impl Library {
@@ -168,9 +169,8 @@ impl<'a> Lookup<'a> {
         } else {
             MatchQuality::Match
         };
-        let has_module_path =
-            catalog.course.module_paths().iter().any(|path| input.lower.contains(path));
-        Self { catalog, outcome, found, sections, has_module_path }
+        let has_path = catalog.course.paths().iter().any(|path| input.joined.contains(path));
+        Self { catalog, outcome, found, sections, has_path }
     }
 
     const fn course(&self) -> Course {
@@ -207,10 +207,10 @@ impl<'a> Lookup<'a> {
         let lines = self.found.iter().filter(|found| found.is_pasted).count();
         Score {
             has_known_test: self.sections.has_known_test(),
+            has_path: self.has_path,
             outcome: self.outcome,
             has_keyword: self.found.iter().any(Found::has_keyword),
             lines,
-            has_stack_trace: lines > 0 && self.has_module_path,
         }
     }
 }

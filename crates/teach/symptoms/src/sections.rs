@@ -23,11 +23,12 @@ enum Marker<'a> {
 
 impl<'a> Marker<'a> {
     fn parse(line: &'a str) -> Option<Self> {
+        // Some editors turn three hyphens into one dash.
         if let Some((_, rest)) = line.split_once("=== RUN ") {
             Some(Self::Run(rest))
-        } else if let Some((_, rest)) = line.split_once("--- FAIL: ") {
+        } else if let Some((_, rest)) = line.split_once("- FAIL:") {
             Some(Self::Fail(rest))
-        } else if line.contains("--- PASS: ") || line.contains("... Passed") {
+        } else if line.contains("- PASS:") || line.contains("... Passed") {
             Some(Self::Pass)
         } else if line.starts_with("exit status ") || line.starts_with("FAIL ") {
             Some(Self::Exit)
@@ -87,7 +88,14 @@ impl<'a> Sections<'a> {
         let mut sections = Vec::new();
         let mut current = Section::EMPTY;
         let mut end = 0;
-        for line in text.split_inclusive('\n') {
+        let mut lines = text.split_inclusive('\n').peekable();
+        while let Some(line) = lines.next() {
+            // The longest names do not fit into 80 columns.
+            let next_line = lines.peek().copied().unwrap_or_default();
+            let named_in = |rest: &str| {
+                let unwrapped = || tests.mentioned_in(&[rest.trim_end(), next_line].concat());
+                tests.mentioned_in(rest).or_else(unwrapped)
+            };
             let marker = Marker::parse(line);
             if current.ends_before(marker) {
                 sections.push(std::mem::replace(&mut current, Section::EMPTY));
@@ -97,7 +105,7 @@ impl<'a> Sections<'a> {
             match marker {
                 Some(Marker::Run(rest)) => {
                     current.status = Status::Running;
-                    current.test = tests.mentioned_in(rest);
+                    current.test = named_in(rest);
                 }
                 Some(Marker::Banner(title)) if current.status != Status::Running => {
                     current.status = Status::Announced;
@@ -105,7 +113,7 @@ impl<'a> Sections<'a> {
                 }
                 Some(Marker::Fail(rest)) => {
                     current.status = Status::Failed;
-                    current.test = tests.mentioned_in(rest);
+                    current.test = named_in(rest);
                 }
                 Some(Marker::Pass) => {
                     current.status = Status::Passed;

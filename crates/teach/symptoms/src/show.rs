@@ -82,10 +82,10 @@ fn substitute_captures(text: &str, input: &Input, matched: Option<&Match>) -> St
     }
     let mut text = text.to_owned();
     for (number, capture) in (1..).zip(&matched.captures) {
-        let captured = &input.text[capture.at.clone()];
-        let decoded = if capture.is_hex { decode_hex(captured) } else { None };
+        let captured = input.text[capture.at.clone()].replace('\n', "");
+        let decoded = if capture.is_hex { decode_hex(&captured) } else { None };
         let shown: String =
-            decoded.as_deref().unwrap_or(captured).chars().take(MAX_CAPTURE_CHARS).collect();
+            decoded.as_deref().unwrap_or(&captured).chars().take(MAX_CAPTURE_CHARS).collect();
         text = text.replace(&format!("{{{number}}}"), &shown);
     }
     text
@@ -116,7 +116,7 @@ fn last_chars(text: &str, count: usize) -> &str {
 /// Splits the matched line into pieces and marks the captured values for highlighting. Long lines
 /// are truncated.
 fn highlight_line(input: &Input, matched: &Match) -> Vec<Piece> {
-    let line = input.line_range(matched.all.start);
+    let line = input.line_range(&matched.all);
     let mut pieces: Vec<Piece> = Vec::new();
     let mut remaining = MAX_LINE_CHARS;
     let mut add = |is_marked, text: &str| {

@@ -1,15 +1,21 @@
 //! Templates for error lines with placeholders, such as `find no region for {h}`.
 //!
-//! A template matches within one line and ignores the case of ASCII letters. The search takes
-//! linear time for any text. The placeholders are `{n}` for an integer, `{h}` for a hexadecimal key
-//! or value, `{w}` for letters, digits and underscores, and `{*}` for anything.
+//! A template matches within one message, which may be wrapped over several lines. It ignores
+//! whitespace and the case of ASCII letters. The search makes one pass over any text. The
+//! placeholders are `{n}` for an integer, `{h}` for a hexadecimal key or value, `{w}` for letters,
+//! digits and underscores, and `{*}` for anything.
 
 use std::ops::Range;
+
+use crate::input::Input;
+
+/// Maximum length of a placeholder's value. It bounds the work for each candidate match.
+const MAX_VALUE_BYTES: usize = 256;
 
 /// A piece of a template.
 #[derive(Debug, Clone, PartialEq, Eq)]
 enum Part {
-    /// Literal text, in lowercase.
+    /// Literal text, in lowercase and without whitespace.
     Text(String),
     /// An integer, which may be negative.
     Number,
@@ -37,7 +43,8 @@ pub(crate) struct Template {
     segments: Vec<Segment>,
 }
 
-/// A match of a template.
+/// A match of a template. [`Template::find`] returns ranges of [`Input::text`], and the private
+/// functions use ranges of [`Input::joined`].
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct Match {
     /// The range of the whole match.
@@ -58,32 +65,47 @@ pub(crate) struct Capture {
 impl Template {
     /// Parses a template. Returns `None` if any segment has no literal text to search for.
     pub(crate) fn read(source: &str) -> Option<Self> {
-        let segments =
-            source.split("{*}").map(str::trim).map(parse_segment).collect::<Option<_>>()?;
+        let source: String = source.split_whitespace().collect();
+        let segments = source.split("{*}").map(parse_segment).collect::<Option<_>>()?;
         Some(Self { segments })
     }
 
-    /// Finds the first match in the lowercase text `lower`, starting at the byte offset `from`.
-    pub(crate) fn find(&self, lower: &str, mut from: usize) -> Option<Match> {
+    /// Finds the first match in `input`, starting at the byte offset `from` of its text.
+    pub(crate) fn find(&self, input: &Input, from: usize) -> Option<Match> {
         let (first, others) = self.segments.split_first()?;
-        while let Some(start) = first.find(lower, from, lower.len()) {
-            let line_end = lower[start.all.end..]
-                .find('\n')
-                .map_or(lower.len(), |length| start.all.end + length);
+        if !self.segments.iter().all(|segment| input.may_contain(&segment.text)) {
+            return None;
+        }
+        let mut from = input.to_joined(from);
+        loop {
+            let start = first.find(input, from..input.joined.len())?;
+            if others.is_empty() {
+                return Some(start.into_text(input));
+            }
+            let end = input.to_joined(input.message_end(input.to_text(start.all.clone()).end));
             let complete = others.iter().try_fold(start, |mut matched, segment| {
-                let next = segment.find(lower, matched.all.end, line_end)?;
+                let next = segment.find(input, matched.all.end..end)?;
                 matched.all.end = next.all.end;
                 matched.captures.extend(next.captures);
                 Some(matched)
             });
-            if complete.is_some() {
-                return complete;
+            if let Some(matched) = complete {
+                return Some(matched.into_text(input));
             }
-            // Skip the rest of the line: a segment that is not found after this position cannot be
-            // found after a later one either.
-            from = line_end;
+            // Skip the rest of the message: a segment that is not found after this position cannot
+            // be found after a later one either.
+            from = end;
         }
-        None
+    }
+}
+
+impl Match {
+    fn into_text(mut self, input: &Input) -> Self {
+        self.all = input.to_text(self.all);
+        for capture in &mut self.captures {
+            capture.at = input.to_text(capture.at.clone());
+        }
+        self
     }
 }
 
@@ -119,64 +141,81 @@ fn parse_parts(mut source: &str) -> Vec<Part> {
 }
 
 impl Part {
-    /// Returns the length of the prefix of `text` that this part matches.
-    fn match_length(&self, text: &str) -> Option<usize> {
+    /// Returns the end of this part if it matches at `at`. `next` is the part that follows it.
+    fn match_end(&self, input: &Input, at: usize, next: Option<&Self>) -> Option<usize> {
+        let rest = &input.joined[at..];
+        if let Self::Text(literal) = self {
+            return rest.starts_with(literal).then_some(at + literal.len());
+        }
+        let start = at + usize::from(*self == Self::Number && rest.starts_with('-'));
+        let mut ends = self.value_ends(input, start);
+        let empty = (*self == Self::Hex).then_some(at);
+        if let Some(Self::Text(literal)) = next {
+            let is_followed = |end: &usize| input.joined[*end..].starts_with(literal);
+            return empty.into_iter().chain(ends).find(is_followed);
+        }
+        // Nothing marks the end of the message, and the next one may start with digits. So a value
+        // continues only on lines that have nothing else.
+        let first = ends.next().filter(|end| {
+            empty.is_none() || !input.is_line_end(at) || *end == input.word_range(at).end
+        });
+        let Some(first) = first else {
+            return empty;
+        };
+        let wrapped = ends.take_while(|end| *self != Self::Word && input.is_line_end(*end));
+        Some(wrapped.last().unwrap_or(first))
+    }
+
+    /// Returns where a value that starts at `start` may end: one offset for each of its lines.
+    fn value_ends(&self, input: &Input, start: usize) -> impl Iterator<Item = usize> {
+        let bytes = input.joined[start..].bytes().take(MAX_VALUE_BYTES);
+        let limit = start + bytes.take_while(|byte| self.accepts(*byte)).count();
+        let end_of_word = move |at| (at < limit).then(|| input.word_range(at).end.min(limit));
+        std::iter::successors(end_of_word(start), move |end| {
+            end_of_word(*end).filter(|_| input.is_line_end(*end))
+        })
+    }
+
+    const fn accepts(&self, byte: u8) -> bool {
         match self {
-            Self::Text(literal) => text.starts_with(literal).then_some(literal.len()),
-            Self::Number => {
-                let sign = usize::from(text.starts_with('-'));
-                let digits = count_leading_bytes(&text[sign..], |byte| byte.is_ascii_digit());
-                (digits > 0).then_some(sign + digits)
-            }
-            Self::Hex => Some(count_leading_bytes(text, |byte| byte.is_ascii_hexdigit())),
-            Self::Word => {
-                let length =
-                    count_leading_bytes(text, |byte| byte.is_ascii_alphanumeric() || byte == b'_');
-                (length > 0).then_some(length)
-            }
+            Self::Text(_) => false,
+            Self::Number => byte.is_ascii_digit(),
+            Self::Hex => byte.is_ascii_hexdigit(),
+            Self::Word => byte.is_ascii_alphanumeric() || byte == b'_',
         }
     }
 }
 
 impl Segment {
-    /// Finds the first match of this segment in `lower[from..end]`.
-    fn find(&self, lower: &str, from: usize, end: usize) -> Option<Match> {
-        let mut at = from;
-        loop {
-            let begin = at + lower.get(at..end)?.find(&self.text)?;
-            if let Some(matched) = self.match_at(lower, from, begin, end) {
-                return Some(matched);
-            }
-            at = begin + self.text.len();
-        }
+    /// Finds the first match of this segment whose literal text is `within` the range.
+    fn find(&self, input: &Input, within: Range<usize>) -> Option<Match> {
+        let mut candidates = input.joined.get(within.clone())?.match_indices(&self.text);
+        candidates.find_map(|(offset, _)| self.match_at(input, within.start, within.start + offset))
     }
 
-    /// Tries to match this segment, given that its literal text starts at `begin`.
-    fn match_at(&self, lower: &str, from: usize, begin: usize, end: usize) -> Option<Match> {
+    /// Tries to match this segment after `from`, given that its literal text starts at `begin`.
+    fn match_at(&self, input: &Input, from: usize, begin: usize) -> Option<Match> {
         let mut all = begin..begin + self.text.len();
         let mut captures = Vec::new();
         if self.after_number {
-            let digits = lower[from..begin].bytes().rev().take_while(u8::is_ascii_digit).count();
+            let word_start = input.word_range(begin.checked_sub(1)?).start.max(from);
+            let before = input.joined[word_start..begin].bytes().rev();
+            let digits = before.take_while(u8::is_ascii_digit).count();
             if digits == 0 {
                 return None;
             }
             all.start -= digits;
             captures.push(Capture { at: all.start..begin, is_hex: false });
         }
-        for part in &self.rest {
-            let length = part.match_length(&lower[all.end..end])?;
+        for (position, part) in self.rest.iter().enumerate() {
+            let end = part.match_end(input, all.end, self.rest.get(position + 1))?;
             if !matches!(part, Part::Text(_)) {
-                captures
-                    .push(Capture { at: all.end..all.end + length, is_hex: *part == Part::Hex });
+                captures.push(Capture { at: all.end..end, is_hex: *part == Part::Hex });
             }
-            all.end += length;
+            all.end = end;
         }
         Some(Match { all, captures })
     }
-}
-
-fn count_leading_bytes(text: &str, matches: impl Fn(u8) -> bool) -> usize {
-    text.bytes().take_while(|byte| matches(*byte)).count()
 }
 
 #[cfg(test)]
@@ -184,8 +223,10 @@ mod tests {
     use super::*;
 
     fn captured_values(template: &str, text: &str) -> Option<Vec<String>> {
-        let matched = Template::read(template).expect("invalid template").find(text, 0)?;
-        Some(matched.captures.into_iter().map(|capture| text[capture.at].to_owned()).collect())
+        let input = Input::new(text);
+        let matched = Template::read(template).expect("invalid template").find(&input, 0)?;
+        let values = matched.captures.into_iter().map(|capture| &input.text[capture.at]);
+        Some(values.map(|value| value.replace('\n', "")).collect())
     }
 
     #[test]
@@ -204,9 +245,29 @@ mod tests {
     }
 
     #[test]
-    fn wildcard_does_not_cross_lines() {
-        assert!(captured_values("msgs = {*}, want", "msgs = 1\nmsgs = 2, want 3").is_some());
-        assert!(captured_values("msgs = {*}, want", "msgs = 1\n, want 3").is_none());
+    fn wrapped_value_is_captured_whole() {
+        for (template, text, value) in [
+            ("one({n}) failed", "one(10\n1) failed", "101"),
+            ("term {n} has", "term\n12\nhas", "12"),
+            ("region for {h}", "region for 6b\n3130\n30\nFAIL", "6b313030"),
+            ("region for {h}", "region for\n6b31 [recovered]", "6b31"),
+            ("region for {h}", "region for\nFAIL", ""),
+            ("value {h} for key", "value  for key", ""),
+            ("want {n}", "want 3\n2024/03/01 10:11:12", "3"),
+            ("server={n}", "server=1 34", "1"),
+        ] {
+            assert_eq!(captured_values(template, text), Some(vec![value.to_owned()]), "{text}");
+        }
+    }
+
+    #[test]
+    fn wildcard_does_not_cross_messages() {
+        assert!(captured_values("msgs = {*}, want", "msgs = [1\n2], want 3").is_some());
+        for next in ["\n", "a_test.go:7: b", "2024/03/01 b", "--- FAIL: b"] {
+            let text = format!("msgs = 1\n{next}, want 3");
+            assert!(captured_values("msgs = {*}, want", &text).is_none(), "{text}");
+            assert!(captured_values("msgs = {*}, want", &(text + " msgs = 2, want")).is_some());
+        }
         assert!(captured_values("a{n}b{*}c", "a1 a2b a3 c").is_some());
     }
 

@@ -198,15 +198,56 @@ fn race_report_comes_first_and_identifies_its_course() {
 }
 
 #[test]
+fn path_identifies_the_course() {
+    for (path, course) in [
+        ("FAIL\tgithub.com/pingcap-incubator/tinykv/raft\t16.824s", Course::TinyKv),
+        ("\t/work/kv/raftstore/peer.go:41 +0x1d", Course::TinyKv),
+        ("\t/home/ada/6.5\n840/src/kv.go:410 +0x10", Course::Mit),
+        ("\tC:/labs/src/raft/raft.go:410 +0x10", Course::Mit),
+        ("\t/labs/src/kvraft1/server.go:10 +0x10", Course::Mit),
+    ] {
+        // The last line belongs to another catalog, but students copy it into their own code.
+        for line in [NIL_POINTER, "panic: my own message", "panic: need non-empty snapshot"] {
+            assert_eq!(lookup(&format!("{line}\n\n{path}"), None).course, Some(course), "{path}");
+        }
+    }
+}
+
+#[test]
+fn typographic_punctuation_is_matched() {
+    for (text, symptom) in [
+        ("panic: can’t get value 7631 for key 6b31", "value-missing"),
+        ("[fatal] get wrong value，client 1", "wrong-value-scan"),
+        ("panic：len（resp.Responses） ≠ 1", "responses-count"),
+        ("logs were not trimmed (420 – 5 > 2*100)", "logs-not-trimmed-tinykv"),
+    ] {
+        let answer = lookup(text, None);
+        assert_eq!((answer.outcome, symptom_ids(&answer)), (MatchQuality::Match, vec![symptom]));
+    }
+    let answer =
+        lookup(&format!("— FAIL: TestRejoin2B\n— PASS: TestCount2B\n{NO_AGREEMENT}"), None);
+    assert_eq!(answer.found[0].ordered_for, "");
+}
+
+#[test]
+fn wrapped_test_name_and_value_are_joined() {
+    let output = "--- FAIL: TestSplitConfChangeSnapshotUnreliableRecoverConcurrentPar\r\n\
+        tition3B (9.00s)\r\npanic: find no region for 6b31\r\n3030\r\n";
+    let found = lookup(output, None).found.remove(0);
+    assert!(found.ordered_for.ends_with("ConcurrentPartition"), "{}", found.ordered_for);
+    assert!(found.meaning.contains("k100"), "{}", found.meaning);
+}
+
+#[test]
 fn prose_and_unrelated_output_do_not_match() {
     for text in [
         "my follower is behind and the leader sends a snapshot but the follower never gets it",
         "为什么我的 leader 一直在变，选举停不下来",
         "reqest timeout",
-        "ok  \tgithub.com/pingcap-incubator/tinykv/raft\t0.531s",
+        "ok  \texample.com/login\t6.824s",
         "=== RUN   TestLogin\n--- FAIL: TestLogin (0.00s)\n    login_test.go:12: got 401, want 200",
         "2024/03/01 10:11:12.345 raft.go:99: [info] 1 became leader at term 6",
-        "panic: runtime error: integer divide by zero",
+        "panic: the login form is missing",
         "no_such_bug",
     ] {
         let answer = lookup(text, None);
@@ -354,8 +395,11 @@ fn fatal_line_comes_first_in_colored_output() {
 /// The inputs are so large that this test would hang if matching took quadratic time.
 #[test]
 fn large_input_is_scanned_in_linear_time() {
-    for line in ["msgs = ", "key lastIndex 1 < \n", "Test", "Test ", "1"] {
-        let text = line.repeat(3_000_000 / line.len()) + "\npanic: request timeout";
+    // These complete the patterns that the lines begin, so that the search cannot skip them.
+    let end = "\n\n, want committed but no majority\n\npanic: request timeout";
+    for line in ["msgs = ", "msgs =\n", "key lastIndex 1 < \n", "Test", "Test ", "previous", "1\n"]
+    {
+        let text = line.repeat(1_000_000 / line.len()) + end;
         assert_eq!(symptom_ids(&lookup(&text, None)), ["request-timeout"], "{line}");
     }
 }
