@@ -354,6 +354,15 @@ fn error_line_lists_its_cause() {
 }
 
 #[test]
+fn loop_variable_depends_on_go_mod() {
+    for lang in [Lang::En, Lang::Zh] {
+        let mut causes = list_catalog(Course::Mit, lang).into_iter().flat_map(|found| found.causes);
+        let cause = causes.find(|cause| cause.id == "loop-variable").expect("the cause is listed");
+        assert!(cause.fix.contains("`go.mod`"), "{}", cause.fix);
+    }
+}
+
+#[test]
 fn clues_are_plain_text() {
     for course in Course::ALL {
         let found = [Lang::En, Lang::Zh].map(|lang| list_catalog(course, lang)).concat();
