@@ -1,7 +1,7 @@
 //! The symptoms and tests of one course. Each course is parsed separately, so a catalog cannot
 //! contain entries or advice that the data files mark as belonging to another course.
 
-use std::{collections::BTreeSet, ops::Range};
+use std::{collections::BTreeSet, ops::Range, sync::OnceLock};
 
 use i18n::Lang;
 
@@ -47,6 +47,8 @@ pub(crate) struct PossibleCause {
     pub(crate) clue: Text,
     tests: Vec<String>,
     needs: BTreeSet<Condition>,
+    /// The text for the search by keywords, built on first use.
+    searchable: OnceLock<String>,
 }
 
 /// How well a cause fits a test, from best to worst.
@@ -146,9 +148,13 @@ impl Catalog {
     }
 }
 
-fn has_all_words(text: &str, input: &Input) -> bool {
-    let text = normalize(text).to_ascii_lowercase();
-    input.lower.split_whitespace().all(|word| text.contains(word))
+/// Joins `texts` in the form that the words of an [`Input`] have.
+fn searchable<'a>(texts: impl IntoIterator<Item = &'a String>) -> String {
+    texts.into_iter().map(|text| normalize(text).to_ascii_lowercase() + "\n").collect()
+}
+
+fn has_all_words(searchable: &str, input: &Input) -> bool {
+    input.lower.split_whitespace().all(|word| searchable.contains(word))
 }
 
 impl PossibleCause {
@@ -168,6 +174,7 @@ impl PossibleCause {
             clue: reference.clue.as_ref().unwrap_or(&entry.clue).clone(),
             tests: reference.tests.clone(),
             needs: reference.needs.clone(),
+            searchable: OnceLock::new(),
         })
     }
 
@@ -177,8 +184,8 @@ impl PossibleCause {
 
     fn has_words(&self, input: &Input) -> bool {
         let CauseEntry { title, check, fix, .. } = &self.entry;
-        let texts = [title, &self.clue, check, fix].map(|text| format!("{}\n{}", text.en, text.zh));
-        has_all_words(&texts.join("\n"), input)
+        let texts = [title, &self.clue, check, fix].map(|text| [&text.en, &text.zh]);
+        has_all_words(self.searchable.get_or_init(|| searchable(texts.concat())), input)
     }
 
     pub(crate) fn fit(&self, test: &Test) -> Fit {
@@ -233,8 +240,7 @@ impl Symptom {
 
     fn has_words(&self, input: &Input) -> bool {
         let SymptomEntry { id, samples, meaning, .. } = &self.entry;
-        let text = format!("{id}\n{}\n{}\n{}", samples.join("\n"), meaning.en, meaning.zh);
-        has_all_words(&text, input)
+        has_all_words(&searchable([id, &meaning.en, &meaning.zh].into_iter().chain(samples)), input)
     }
 
     /// Whether the injected bug `bug` simulates one of the causes.

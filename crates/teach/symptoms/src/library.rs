@@ -41,6 +41,8 @@ struct Score {
     outcome: MatchQuality,
     /// Lets the course that explains a keyword win over those that only mention it.
     has_keyword: bool,
+    /// Lets a course with the words in a symptom win over those that have them only in a cause.
+    has_symptom: bool,
     /// Lets a course-specific error win over a Go panic that matches every course.
     lines: usize,
 }
@@ -210,6 +212,7 @@ impl<'a> Lookup<'a> {
             has_path: self.has_path,
             outcome: self.outcome,
             has_keyword: self.found.iter().any(Found::has_keyword),
+            has_symptom: self.found.iter().any(|found| found.matched_cause.is_none()),
             lines,
         }
     }
