@@ -133,8 +133,18 @@ impl Catalog {
         if found.is_empty() {
             found = search(&Input::new(name));
         }
-        found.sort_by_key(|found| (!found.has_keyword(), found.matched_cause.is_some()));
+        // A cause is most at home in the symptom that lists it earliest.
+        found.sort_by_key(|found| {
+            (!found.has_keyword(), found.matched_cause.map(|cause| cause.position))
+        });
         found
+    }
+
+    /// Whether `input` is several consecutive words of a sample line.
+    pub(crate) fn has_phrase(&self, input: &Input) -> bool {
+        let phrase = input.lower.trim();
+        let samples = self.symptoms.iter().flat_map(|symptom| &symptom.entry.samples);
+        phrase.contains(' ') && searchable(samples).contains(phrase)
     }
 
     pub(crate) fn test_groups(&self, lang: Lang) -> Vec<TestGroup> {

@@ -28,6 +28,8 @@ struct Lookup<'a> {
     sections: Sections<'a>,
     /// Whether the text contains the path of one of the course's packages or files.
     has_path: bool,
+    /// Whether the text is a phrase from one of the course's error lines.
+    has_phrase: bool,
 }
 
 /// How well a query matches a course. The fields are in order of importance.
@@ -41,8 +43,8 @@ struct Score {
     outcome: MatchQuality,
     /// Lets the course that explains a keyword win over those that only mention it.
     has_keyword: bool,
-    /// Lets a course with the words in a symptom win over those that have them only in a cause.
-    has_symptom: bool,
+    /// Lets the course that prints a phrase win over those that only have its words somewhere.
+    has_phrase: bool,
     /// Lets a course-specific error win over a Go panic that matches every course.
     lines: usize,
 }
@@ -172,7 +174,8 @@ impl<'a> Lookup<'a> {
             MatchQuality::Match
         };
         let has_path = catalog.course.paths().iter().any(|path| input.joined.contains(path));
-        Self { catalog, outcome, found, sections, has_path }
+        let has_phrase = outcome == MatchQuality::Keywords && catalog.has_phrase(input);
+        Self { catalog, outcome, found, sections, has_path, has_phrase }
     }
 
     const fn course(&self) -> Course {
@@ -212,7 +215,7 @@ impl<'a> Lookup<'a> {
             has_path: self.has_path,
             outcome: self.outcome,
             has_keyword: self.found.iter().any(Found::has_keyword),
-            has_symptom: self.found.iter().any(|found| found.matched_cause.is_none()),
+            has_phrase: self.has_phrase,
             lines,
         }
     }

@@ -263,6 +263,8 @@ fn keywords_filter_the_catalog() {
         ("request timeout", "request-timeout"),
         // The symptoms that have the word only in a cause follow.
         ("pendingConfIndex", "pending-change"),
+        // Other symptoms list the same cause later.
+        ("regionRanges", "meta-corruption"),
         ("removed peer comes back", "removed-peer-returns"),
         ("被移除的 peer 又回来了", "removed-peer-returns"),
     ] {
