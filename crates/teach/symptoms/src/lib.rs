@@ -2,7 +2,7 @@
 //! causes, and the injected bugs that simulate those causes.
 //!
 //! The entry point is [`Library::answer`], which the `finder` program runs in a web worker. It
-//! matches pasted output against the testers' exact error lines, and otherwise returns catalog
+//! matches pasted output against the testers' error lines, and otherwise returns catalog
 //! entries to browse. It does not interpret prose. An error line rarely identifies its cause, so
 //! every symptom comes with its full checklist, ordered for the test that failed.
 //!
