@@ -1,7 +1,7 @@
 //! The symptoms and tests of one course. Each course is parsed separately, so a catalog cannot
 //! contain entries or advice that the data files mark as belonging to another course.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::{collections::BTreeSet, ops::Range, sync::OnceLock};
 
 use i18n::Lang;
 
@@ -11,7 +11,7 @@ use crate::{
         self, CauseEntry, CauseReference, Condition, DataError, SharedData, SymptomEntry,
         TestGroupEntry, Text,
     },
-    input::Input,
+    input::{Input, normalize},
     name::{bare_name, keyword_letters},
     sections::{Section, Sections},
     template::{Match, Template},
@@ -47,6 +47,8 @@ pub(crate) struct PossibleCause {
     pub(crate) clue: Text,
     tests: Vec<String>,
     needs: BTreeSet<Condition>,
+    /// The text for the search by keywords, built on first use.
+    searchable: OnceLock<String>,
 }
 
 /// How well a cause fits a test, from best to worst.
@@ -91,24 +93,27 @@ impl Catalog {
         input: &Input,
         sections: &Sections<'a>,
     ) -> Vec<Occurrence<'a>> {
-        let mut by_line = BTreeMap::new();
+        let mut taken: Vec<Range<usize>> = Vec::new();
+        let mut occurrences = Vec::new();
         for symptom in &self.symptoms {
             let Some(matched) = symptom.find_in_output(input, sections) else {
                 continue;
             };
-            let line = input.line_range(matched.all.start);
-            by_line.entry(line.start).or_insert_with(|| {
-                let text = &input.lower[line];
-                let is_fatal = FATAL_MARKERS.iter().any(|marker| text.contains(marker));
-                let section = sections.at(matched.all.start);
-                let test = section.and_then(|section| section.test);
-                let has_passed = section.is_some_and(Section::has_passed);
-                Occurrence { symptom, matched, test, has_passed, is_fatal }
-            });
+            let lines = input.line_range(&matched.all);
+            if taken.iter().any(|other| other.start < lines.end && lines.start < other.end) {
+                continue;
+            }
+            let text = &input.lower[lines.clone()];
+            let is_fatal = FATAL_MARKERS.iter().any(|marker| text.contains(marker));
+            let section = sections.at(matched.all.start);
+            let test = section.and_then(|section| section.test);
+            let has_passed = section.is_some_and(Section::has_passed);
+            occurrences.push(Occurrence { symptom, matched, test, has_passed, is_fatal });
+            taken.push(lines);
         }
-        let mut occurrences: Vec<Occurrence<'_>> = by_line.into_values().collect();
-        occurrences
-            .sort_by_key(|found| (found.has_passed, found.symptom.entry.rank, !found.is_fatal));
+        occurrences.sort_by_key(|found| {
+            (found.has_passed, found.symptom.entry.rank, !found.is_fatal, found.matched.all.start)
+        });
         occurrences
     }
 
@@ -128,8 +133,18 @@ impl Catalog {
         if found.is_empty() {
             found = search(&Input::new(name));
         }
-        found.sort_by_key(|found| (!found.has_keyword(), found.matched_cause.is_some()));
+        // A cause is most at home in the symptom that lists it earliest.
+        found.sort_by_key(|found| {
+            (!found.has_keyword(), found.matched_cause.map(|cause| cause.position))
+        });
         found
+    }
+
+    /// Whether `input` is several consecutive words of a sample line.
+    pub(crate) fn has_phrase(&self, input: &Input) -> bool {
+        let phrase = input.lower.trim();
+        let samples = self.symptoms.iter().flat_map(|symptom| &symptom.entry.samples);
+        phrase.contains(' ') && searchable(samples).contains(phrase)
     }
 
     pub(crate) fn test_groups(&self, lang: Lang) -> Vec<TestGroup> {
@@ -143,9 +158,13 @@ impl Catalog {
     }
 }
 
-fn has_all_words(text: &str, input: &Input) -> bool {
-    let text = text.to_ascii_lowercase();
-    input.lower.split_whitespace().all(|word| text.contains(word))
+/// Joins `texts` in the form that the words of an [`Input`] have.
+fn searchable<'a>(texts: impl IntoIterator<Item = &'a String>) -> String {
+    texts.into_iter().map(|text| normalize(text).to_ascii_lowercase() + "\n").collect()
+}
+
+fn has_all_words(searchable: &str, input: &Input) -> bool {
+    input.lower.split_whitespace().all(|word| searchable.contains(word))
 }
 
 impl PossibleCause {
@@ -162,9 +181,10 @@ impl PossibleCause {
         Ok(Self {
             id,
             entry: entry.clone().for_course(course),
-            clue: reference.clue.clone(),
+            clue: reference.clue.as_ref().unwrap_or(&entry.clue).clone(),
             tests: reference.tests.clone(),
             needs: reference.needs.clone(),
+            searchable: OnceLock::new(),
         })
     }
 
@@ -174,8 +194,8 @@ impl PossibleCause {
 
     fn has_words(&self, input: &Input) -> bool {
         let CauseEntry { title, check, fix, .. } = &self.entry;
-        let texts = [title, &self.clue, check, fix].map(|text| format!("{}\n{}", text.en, text.zh));
-        has_all_words(&texts.join("\n"), input)
+        let texts = [title, &self.clue, check, fix].map(|text| [&text.en, &text.zh]);
+        has_all_words(self.searchable.get_or_init(|| searchable(texts.concat())), input)
     }
 
     pub(crate) fn fit(&self, test: &Test) -> Fit {
@@ -230,8 +250,7 @@ impl Symptom {
 
     fn has_words(&self, input: &Input) -> bool {
         let SymptomEntry { id, samples, meaning, .. } = &self.entry;
-        let text = format!("{id}\n{}\n{}\n{}", samples.join("\n"), meaning.en, meaning.zh);
-        has_all_words(&text, input)
+        has_all_words(&searchable([id, &meaning.en, &meaning.zh].into_iter().chain(samples)), input)
     }
 
     /// Whether the injected bug `bug` simulates one of the causes.
@@ -243,7 +262,7 @@ impl Symptom {
     pub(crate) fn find(&self, input: &Input) -> Option<Match> {
         self.templates
             .iter()
-            .filter_map(|template| template.find(&input.lower, 0))
+            .filter_map(|template| template.find(input, 0))
             .min_by_key(|matched| matched.all.start)
     }
 
@@ -253,7 +272,7 @@ impl Symptom {
         let skip_passed_tests = |template: &Template| {
             let mut from = 0;
             loop {
-                let matched = template.find(&input.lower, from)?;
+                let matched = template.find(input, from)?;
                 match sections.at(matched.all.start) {
                     Some(section) if section.has_passed() => from = section.end,
                     _ => return Some(matched),

@@ -26,8 +26,10 @@ struct Lookup<'a> {
     outcome: MatchQuality,
     found: Vec<Found>,
     sections: Sections<'a>,
-    /// Whether the text contains a path in the course's Go module.
-    has_module_path: bool,
+    /// Whether the text contains the path of one of the course's packages or files.
+    has_path: bool,
+    /// Whether the text is a phrase from one of the course's error lines.
+    has_phrase: bool,
 }
 
 /// How well a query matches a course. The fields are in order of importance.
@@ -35,13 +37,16 @@ struct Lookup<'a> {
 struct Score {
     /// A test name counts most, because students copy panic messages from etcd into their own code.
     has_known_test: bool,
+    /// For the same reason, a path counts more than a message. It also identifies the course of a
+    /// Go panic or a race report.
+    has_path: bool,
     outcome: MatchQuality,
     /// Lets the course that explains a keyword win over those that only mention it.
     has_keyword: bool,
+    /// Lets the course that prints a phrase win over those that only have its words somewhere.
+    has_phrase: bool,
     /// Lets a course-specific error win over a Go panic that matches every course.
     lines: usize,
-    /// Identifies the course of a Go panic or race report by its stack trace.
-    has_stack_trace: bool,
 }
 
 impl Library {
@@ -168,9 +173,9 @@ impl<'a> Lookup<'a> {
         } else {
             MatchQuality::Match
         };
-        let has_module_path =
-            catalog.course.module_paths().iter().any(|path| input.lower.contains(path));
-        Self { catalog, outcome, found, sections, has_module_path }
+        let has_path = catalog.course.paths().iter().any(|path| input.joined.contains(path));
+        let has_phrase = outcome == MatchQuality::Keywords && catalog.has_phrase(input);
+        Self { catalog, outcome, found, sections, has_path, has_phrase }
     }
 
     const fn course(&self) -> Course {
@@ -207,10 +212,11 @@ impl<'a> Lookup<'a> {
         let lines = self.found.iter().filter(|found| found.is_pasted).count();
         Score {
             has_known_test: self.sections.has_known_test(),
+            has_path: self.has_path,
             outcome: self.outcome,
             has_keyword: self.found.iter().any(Found::has_keyword),
+            has_phrase: self.has_phrase,
             lines,
-            has_stack_trace: lines > 0 && self.has_module_path,
         }
     }
 }
