@@ -98,13 +98,26 @@ mod tests {
     }
 
     #[test]
-    fn run_of_earlier_release_opens() {
-        let file = include_bytes!("../../../../tests/corpus/engine-26/companion-example.run");
-        let SavedRun { test, result, .. } = SavedRun::read(file).expect("saved run should parse");
-        assert_eq!((&*test, result.schedule.number), ("TestInitialElection3A", 16));
-        let title = result.cause.expect("the run has failed").headline(result.reason.as_deref());
-        let title = trace_check::locale(i18n::Lang::En).translate(&title);
-        assert_eq!(title, "S0 votes twice in term 1: for S2, then for S1");
+    fn runs_of_earlier_releases_open() -> Result<(), Box<dyn std::error::Error>> {
+        let corpus = std::path::Path::new(env!("CARGO_MANIFEST_DIR")).join("../../../tests/corpus");
+        for entry in std::fs::read_dir(corpus)? {
+            let dir = entry?.path();
+            if !dir.is_dir() {
+                continue;
+            }
+            let all: serde_json::Value =
+                serde_json::from_slice(&std::fs::read(dir.join("expected.json"))?)?;
+            let expected = &all["companion_runs"][0];
+            let SavedRun { test, result, .. } =
+                SavedRun::read(&std::fs::read(dir.join("companion.run"))?)?;
+            let title = result.cause.ok_or("no failure")?.headline(result.reason.as_deref());
+            assert_eq!(expected["title"], trace_check::locale(i18n::Lang::En).translate(&title));
+            assert_eq!(expected["test"], test);
+            assert_eq!(expected["virtual_ms"], result.virtual_ms);
+            let lines = result.lines.split_inclusive(|byte| *byte == b'\n');
+            assert_eq!(expected["trace_lines"], lines.count());
+        }
+        Ok(())
     }
 
     #[test]
