@@ -1,7 +1,7 @@
 //! Opens what earlier releases have stored in `tests/corpus`, in a real browser.
 //! `crates/web/worker/src/corpus.rs` checks the runs and the verdicts.
 
-use std::{collections::BTreeMap, path::PathBuf};
+use std::{collections::BTreeMap, path::PathBuf, sync::Arc};
 
 use anyhow::{Context, Result, ensure};
 use cluster::{ExternalInput, Recording};
@@ -142,7 +142,7 @@ async fn check_cluster(profile: &Profile, engine: u32, item: &Value) -> Result<(
     profile.expect_unchanged("rp-e", &dump).await
 }
 
-async fn check_clusters(fixture: Fixture, engine: u32) -> Result<()> {
+async fn check_clusters(fixture: Arc<Fixture>, engine: u32) -> Result<()> {
     let profile = Profile::new(&fixture, fixture.server.url("/")).await?;
     let expected: Value = serde_json::from_str(&read(engine, "expected.json")?)?;
     for item in expected["clusters"].as_array().context("no clusters")? {

@@ -163,9 +163,8 @@ async fn open_does_not_create_missing_database() {
         let opened = Disk::open(name).await;
         assert_eq!(opened.err(), Some(DiskError::NoDatabase));
     }
-    if let Some(names) = Database::list_names().await {
-        assert!(!names.iter().any(|existing| existing == name), "{names:?}");
-    }
+    let names = Database::list_names().await.expect("list databases");
+    assert!(!names.iter().any(|existing| existing == name), "{names:?}");
 }
 
 #[wasm_bindgen_test]
