@@ -17,13 +17,14 @@ submissions-allow = Allowed actions
 submissions-inherited = Same as in the challenge
 submissions-goal-help = For example, “leads(S3); always up(S1)” and “crash restart”.
 submissions-check = Check links
-# The encoding of CSV files that are not Unicode, as a `TextDecoder` label.
-submissions-legacy-encoding = windows-1252
 
 ## Errors
 
 submissions-no-links = No run links found. A run link contains #run=.
 submissions-failed = The check failed. Check your network connection and try again.
+submissions-no-assignment = Paste the assignment that you gave your students, or choose its scenario file.
+submissions-not-an-assignment = This URL is not an assignment. Paste the playground's URL, iframe or element from your course page, or choose the scenario file.
+submissions-two-starts = The assignment does not start from the file { $file }. Remove one of them.
 submissions-no-goal = The challenge has no goal. Enter one, such as leads(S3).
 submissions-needs-file = The challenge starts from the file { $file }. Choose that file too.
 submissions-invalid = Invalid challenge: { $reason }
@@ -42,9 +43,12 @@ submissions-change = Change
 submissions-add = Add links
 submissions-name = Name
 submissions-at = Time
-submissions-at-seconds = Time (s)
 submissions-details = What happened
 submissions-open = Open
+submissions-start-file = { $file }
+submissions-start-new = A new cluster
+submissions-start-run = A recorded run
+submissions-no-link = No link
 submissions-waiting = Waiting
 submissions-reached = Reached
 submissions-missed = Not reached
@@ -78,7 +82,6 @@ submissions-other-run = Replaying the actions gives a different run. The link wa
 
 ## A link that cannot be checked
 
-submissions-no-link = This line has no link to a run.
 submissions-several-links = This line has several links. Put each on its own line.
 submissions-damaged = The link is corrupt, or its run data is truncated at { $length } characters.
 submissions-older = The link is from an older version of the playground. Check it with that version.

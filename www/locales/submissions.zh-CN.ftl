@@ -17,13 +17,14 @@ submissions-allow = 允许的操作
 submissions-inherited = 与挑战相同
 submissions-goal-help = 例如 leads(S3); always up(S1) 和 crash restart。
 submissions-check = 检查链接
-# The encoding of CSV files that are not Unicode, as a `TextDecoder` label.
-submissions-legacy-encoding = gb18030
 
 ## Errors
 
 submissions-no-links = 列表中没有指向运行的链接。这样的链接包含 #run=。
 submissions-failed = 检查无法运行。请检查网络连接后重试。
+submissions-no-assignment = 请粘贴你布置给学生的作业，或选择它的场景文件。
+submissions-not-an-assignment = 这个 URL 不是作业。请粘贴课程页面中 Playground 的 URL、iframe 或元素，或选择场景文件。
+submissions-two-starts = 这份作业并非从文件 { $file } 开始。请移除其中一个。
 submissions-no-goal = 挑战没有目标。请填写一个，例如 leads(S3)。
 submissions-needs-file = 挑战从文件 { $file } 开始。请同时选择该文件。
 submissions-invalid = 挑战无法使用：{ $reason }
@@ -42,9 +43,12 @@ submissions-change = 修改
 submissions-add = 添加链接
 submissions-name = 姓名
 submissions-at = 时刻
-submissions-at-seconds = 时刻（秒）
 submissions-details = 经过
 submissions-open = 打开
+submissions-start-file = { $file }
+submissions-start-new = 新集群
+submissions-start-run = 录制的运行
+submissions-no-link = 没有链接
 submissions-waiting = 等待中
 submissions-reached = 已达到
 submissions-missed = 未达到
@@ -78,7 +82,6 @@ submissions-other-run = 重放这些操作得到的运行与链接不符。链�
 
 ## A link that cannot be checked
 
-submissions-no-link = 没有指向运行的链接。
 submissions-several-links = 有多个链接。请每行只放一个。
 submissions-damaged = 链接已损坏，或其运行部分在 { $length } 个字符后被截断。
 submissions-older = 链接来自较旧版本的 Playground。请用该版本检查。

@@ -1,7 +1,7 @@
 //! Tests of the symptom finder (*My test fails*) that need its worker and the replay worker.
 
 use anyhow::{Result, ensure};
-use tests::harness::{Hosting, by, resize_window, run_parallel};
+use tests::harness::{Hosting, by, drop_file, resize_window, run_parallel, wait_for_text};
 
 use crate::rows::{press, search_for};
 
@@ -19,6 +19,23 @@ async fn bug_quiz_accepts_only_correct_cause() -> Result<()> {
         page.click(&by("bug-back")).await?;
         page.find(&by("finder-found")).await?;
         Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
+async fn dropped_log_is_looked_up() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
+        page.wait_for_leader().await?;
+        crate::rows::run_from_search(&page, "finder").await?;
+        page.find(&by("finder-text")).await?;
+        // PowerShell redirects output as UTF-16.
+        let log = "\u{feff}lastIndex 12 < appliedIndex 40".encode_utf16();
+        drop_file(&page, "out.log", &log.flat_map(u16::to_le_bytes).collect::<Vec<_>>()).await?;
+        page.find(&by("finder-found")).await?;
+        drop_file(&page, "gbk.log", b"\xcd\xf5\xd0\xa1").await?;
+        wait_for_text(&page, "notice", "is not UTF-8").await
     })
     .await
 }

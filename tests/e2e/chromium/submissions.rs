@@ -8,7 +8,7 @@ use scenario::Scenario;
 use serde::Deserialize;
 use serde_json::{Value, json};
 use tests::harness::{
-    Fixture, Options, Page, TIMEOUT, audit_page, by, run_parallel, until, wait_for_text,
+    Fixture, Options, Page, TIMEOUT, audit_page, by, drop_file, run_parallel, until, wait_for_text,
 };
 
 use crate::element::open_course_page;
@@ -184,6 +184,33 @@ async fn many_different_runs_are_checked_in_list_order() -> Result<()> {
         ensure!(rows[0][3].contains("panic"), "{rows:?}");
         ensure!(rows[1..].iter().all(is_missed), "{rows:?}");
         audit_page(&page, fixture.kind, "submissions in Chinese").await
+    })
+    .await
+}
+
+#[tokio::test]
+async fn wrong_file_or_assignment_gives_no_grades() -> Result<()> {
+    let list = format!("Name,Link\n{}", distinct_submission_line(1)?);
+    run_parallel(|fixture| async move {
+        let page = Page::new(fixture.browser(&Options::default()).await?, "");
+        page.session.driver.goto(fixture.server.url("/?lang=en&view=submissions")).await?;
+        page.find(&by("check")).await?;
+        drop_file(&page, "list.xlsx", b"PK\x03\x04").await?;
+        wait_for_text(&page, "error", "is a workbook").await?;
+        drop_file(&page, "list.csv", b"\xcd\xf5\xd0\xa1").await?;
+        wait_for_text(&page, "error", "is not UTF-8").await?;
+
+        let fields = json!({ "list": list, "embed": "https://a.example/week5", "goal": "whole" });
+        fill_form(&page, fields, json!({})).await?;
+        page.click(&by("check")).await?;
+        wait_for_text(&page, "error", "not an assignment").await?;
+
+        drop_file(&page, "old.toml", b"").await?;
+        wait_for_text(&page, "file-name", "old.toml").await?;
+        fill_form(&page, json!({ "embed": "scenario=figure-8" }), json!({})).await?;
+        let rows = run_check(&page, TIMEOUT).await?;
+        ensure!(column_cells(&rows, 1) == ["No link", "Does not count"], "{rows:?}");
+        wait_for_text(&page, "checked-challenge", "figure-8").await
     })
     .await
 }

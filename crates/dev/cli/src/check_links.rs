@@ -15,7 +15,10 @@ use std::time::Instant;
 use anyhow::{Context, Result, ensure};
 use clap::Args;
 use i18n::{Lang, Locale};
-use protocol::submissions::{File, Report, Row, Status, Task};
+use protocol::{
+    submissions::{File, Report, Row, Status, Task},
+    text_file,
+};
 use submissions::{LinkVerdict, PreparedChallenge, Submission, TIMEOUT_SECS, Unchecked, report};
 
 /// Options of `check-links`.
@@ -47,7 +50,7 @@ pub(crate) fn run(options: &CheckLinks) -> ExitCode {
         Ok(report) => {
             // Ignore a broken pipe, so that the exit code still reports the verdict.
             let _ = write!(io::stdout(), "{}", report.table);
-            eprintln!("{}", report.summary);
+            eprintln!("{}: {}\n{}", report.challenge, report.goal, report.summary);
             let has = |status| report.rows.iter().any(|row| row.status == status);
             if has(Status::Missed) || has(Status::Refused) {
                 ExitCode::from(1)
@@ -78,7 +81,8 @@ fn check_submissions(options: &CheckLinks, locale: &Locale) -> Result<Report> {
         allow: options.allow.clone().unwrap_or_default(),
     })?;
     let File { name, bytes } = read_file(&options.file)?;
-    let list = submissions::parse_submission_list(&String::from_utf8_lossy(&bytes));
+    let text = text_file::decode(&bytes).with_context(|| format!("cannot read {name}"))?;
+    let list = submissions::parse_submission_list(&text);
     let has_link = list.iter().any(|entry| !entry.runs.is_empty());
     ensure!(has_link, "{name} has no link with #run=");
     let rows = check_in_parallel(&challenge, &list, locale);

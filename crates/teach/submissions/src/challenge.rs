@@ -9,6 +9,7 @@ use frames::{
     action::ActionError,
     permission::{self, Permission},
 };
+use i18n::{Message, message};
 use mutants::RULE_REGISTRIES;
 use scenario::{
     Changes, Goal, GoalError, Host, Line, ReadError, Scenario, Script, ScriptError, ScriptStep,
@@ -19,6 +20,7 @@ use teach_types::{
     link::decode_fragment,
     shared_figure::LinkPayload,
     submissions::{File, Task},
+    text_file::{self, NotText},
 };
 use types::{
     id::RegionId,
@@ -31,12 +33,23 @@ const DISPLAY_ATTRIBUTES: [&str; 21] = [
     "caption", "class", "dir", "embed", "hidden", "id", "lang", "part", "paused", "role", "show",
     "slot", "speed", "src", "style", "symptom", "tabindex", "text", "theme", "title", "until",
 ];
+/// The parameters, besides the settings, that show a URL to be one of the playground.
+const ASSIGNMENT_PARAMETERS: [&str; 6] =
+    ["allow", "embed", "goal", "link", "recording", "scenario"];
 /// Name prefixes of attributes that affect neither the run nor its result.
 const DISPLAY_ATTRIBUTE_PREFIXES: [&str; 3] = ["aria_", "data_", "on"];
 
 /// An error that prevents submissions from being checked against a [`Task`].
 #[derive(Debug, thiserror::Error)]
 pub enum TaskError {
+    #[error("no challenge is given; provide the assignment or its scenario file")]
+    NoAssignment,
+    #[error("this URL is not an assignment; use the playground's URL, iframe or element")]
+    NotAnAssignment,
+    #[error("the assignment does not start from the file {0}; remove one of them")]
+    TwoStarts(String),
+    #[error("cannot read {file}: {error}")]
+    NotText { file: String, error: NotText },
     #[error("the challenge has no goal; add one, such as leads(S3)")]
     NoGoal,
     #[error("invalid goal: {0}")]
@@ -73,6 +86,8 @@ pub enum TaskError {
 /// A challenge whose setup has already run. It can be reused to check any number of submissions.
 #[derive(Debug, Clone)]
 pub struct PreparedChallenge {
+    /// What the challenge starts from.
+    pub(crate) name: Message,
     /// The source text of the goal.
     pub goal_text: String,
     /// The source text of the `allow` list of permitted actions, or `None` if everything is
@@ -104,6 +119,8 @@ struct Embed {
     region: Option<RegionId>,
     goal: Option<String>,
     allow: Option<String>,
+    /// Whether this is a URL with none of the playground's parameters, such as a course page.
+    is_foreign_url: bool,
 }
 
 /// The source of a challenge's initial cluster state.
@@ -120,8 +137,17 @@ impl PreparedChallenge {
     ///
     /// Returns [`TaskError`] if the task is invalid or its setup fails.
     pub fn open(task: &Task) -> Result<Self, TaskError> {
+        if task.file.is_none() && task.embed.trim().is_empty() && task.goal.trim().is_empty() {
+            return Err(TaskError::NoAssignment);
+        }
         let embed = Embed::read(&task.embed)?;
         let start = embed.resolve_start(task.file.as_ref())?;
+        let file_name = task.file.as_ref().map(|file| &file.name).or(embed.scenario.as_ref());
+        let name = match (file_name, &start) {
+            (Some(name), _) => message!("submissions-start-file", file = name.as_str()),
+            (None, Start::New(_)) => message!("submissions-start-new"),
+            (None, _) => message!("submissions-start-run"),
+        };
         let scenario = start.scenario();
         let goal_text = non_empty(&task.goal)
             .or(embed.goal)
@@ -141,6 +167,7 @@ impl PreparedChallenge {
             return Err(TaskError::BugAfterReload);
         }
         Ok(Self {
+            name,
             goal_text,
             allow_text,
             goal,
@@ -172,8 +199,12 @@ fn is_display_attribute(name: &str) -> bool {
 
 impl Embed {
     fn read(text: &str) -> Result<Self, TaskError> {
-        let mut embed = Self::default();
         let Assignment { parameters, base } = Assignment::parse(text);
+        let is_ours = |(name, _): &(String, String)| {
+            ASSIGNMENT_PARAMETERS.contains(&name.as_str()) || SettingSpec::by_name(name).is_ok()
+        };
+        let is_foreign_url = base.is_some() && !parameters.iter().any(is_ours);
+        let mut embed = Self { is_foreign_url, ..Self::default() };
         for (name, value) in parameters {
             let invalid = || TaskError::Attribute {
                 name: name.clone(),
@@ -215,7 +246,15 @@ impl Embed {
             spec.set(&mut settings, spec.parse(value)?)?;
         }
         if let Some(file) = file {
+            let is_built_in =
+                |name: &str| built_in_file(name).is_some() || Scenario::built_in(name).is_some();
+            if self.link.is_some() || self.scenario.as_deref().is_some_and(is_built_in) {
+                return Err(TaskError::TwoStarts(file.name.clone()));
+            }
             return Start::from_file(file);
+        }
+        if self.is_foreign_url {
+            return Err(TaskError::NotAnAssignment);
         }
         if let Some(run) = &self.link {
             return Ok(Start::Recorded(Recording::decode_any(run)?));
@@ -243,13 +282,15 @@ impl Start {
     }
 
     fn from_file(file: &File) -> Result<Self, TaskError> {
-        match Recording::decode_any(&file.bytes) {
-            Ok(recording) => return Ok(Self::Recorded(recording)),
-            // A scenario is text, so this is a damaged recording.
-            Err(error) if file.bytes.contains(&0) => return Err(error.into()),
-            Err(_) => {}
-        }
-        let scenario = Scenario::read(&file.name, &String::from_utf8_lossy(&file.bytes))?;
+        let text = match (Recording::decode_any(&file.bytes), text_file::decode(&file.bytes)) {
+            (Ok(recording), _) => return Ok(Self::Recorded(recording)),
+            (Err(_), Ok(text)) => text,
+            (Err(_), Err(error)) if file.name.to_lowercase().ends_with(".toml") => {
+                return Err(TaskError::NotText { file: file.name.clone(), error });
+            }
+            (Err(error), Err(_)) => return Err(error.into()),
+        };
+        let scenario = Scenario::read(&file.name, &text)?;
         if scenario.lesson.is_some() {
             return Err(TaskError::Lesson);
         }

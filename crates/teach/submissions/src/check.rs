@@ -235,7 +235,7 @@ fn check_settings(found: &Settings, wanted: &Settings) -> Result<(), Refusal> {
 /// Decodes the recorded run in a submission's link. The recording must have exactly one segment.
 fn decode_segment(submission: &Submission) -> Result<Segment, LinkVerdict> {
     let fragment = match &submission.runs[..] {
-        [] => return Err(LinkVerdict::Unchecked(Unchecked::NoLink)),
+        [] => return Err(LinkVerdict::NoLink),
         [only] if only.len() > MAX_LENGTH => return Err(RUN_TOO_LONG),
         [only] => only,
         _ => return Err(LinkVerdict::Unchecked(Unchecked::SeveralLinks)),

@@ -1,31 +1,28 @@
 //! Finds names and links in a list: lines of text, a CSV file, or cells copied from a spreadsheet.
+//!
+//! The `csv` crate does not fit. It skips empty rows, needs to know the separator, and lets one
+//! unclosed quote in a typed list swallow all later rows.
 
 use serde::{Deserialize, Serialize};
-use teach_types::link::PREFIX as RUN;
+use teach_types::link::find_links;
 
-/// Maximum length of a student's name, in characters. Longer names are truncated.
-const MAX_NAME_CHARS: usize = 80;
 const CELL_SEPARATORS: [char; 5] = ['\t', ',', ';', '，', '；'];
-/// The first line is treated as a header row if it contains one of these words and no link.
-const HEADER_KEYWORDS: [&str; 4] = ["link", "links", "url", "链接"];
 
-/// A student's submission, parsed from one line of the pasted list.
+/// One row of the list. It is a submission if it has a link.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Submission {
-    /// The student's name, which may be empty. It is taken from the cells before the link, or from
-    /// the cells after it if the link comes first.
+    /// All text of the row except its links, because any cell could hold the student's name.
     pub name: String,
-    /// The distinct recorded runs in the line, each as a URL fragment (`#run=…`). The rest of each
+    /// The distinct recorded runs in the row, each as a URL fragment (`#run=…`). The rest of each
     /// URL is discarded, because it is untrusted and could point to any site.
     pub runs: Vec<String>,
 }
 
-/// Reads one submission per line. Blank lines are kept, except at the end, so that the rows line up
-/// with the spreadsheet that the list came from.
+/// Reads every row, also a header or an empty one, so that the results line up with the spreadsheet
+/// that the list came from.
 #[must_use]
 pub fn parse_submission_list(text: &str) -> Vec<Submission> {
-    let text =
-        text.trim_start_matches('\u{feff}').trim_end().replace("\r\n", "\n").replace('\r', "\n");
+    let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n");
     let mut rest = text.as_str();
     let mut list = Vec::new();
     while !rest.is_empty() {
@@ -33,16 +30,7 @@ pub fn parse_submission_list(text: &str) -> Vec<Submission> {
         list.push(parse_submission(&cells));
         rest = remaining;
     }
-    if list.first().is_some_and(is_header) {
-        list.remove(0);
-    }
     list
-}
-
-fn is_header(first: &Submission) -> bool {
-    let mut words = first.name.split(|ch: char| !ch.is_alphanumeric());
-    first.runs.is_empty()
-        && words.any(|word| HEADER_KEYWORDS.contains(&word.to_lowercase().as_str()))
 }
 
 /// Returns the cells of the first row and the remaining text. Line breaks within a quoted cell do
@@ -85,41 +73,21 @@ fn split_quoted_cell(text: &str) -> Option<(String, &str)> {
 }
 
 fn parse_submission(cells: &[String]) -> Submission {
-    let cells: Vec<&str> =
-        cells.iter().map(|cell| cell.trim()).filter(|cell| !cell.is_empty()).collect();
-    let text = cells.join(", ");
-    Submission { name: extract_name(&text), runs: extract_runs(&text) }
-}
-
-/// Returns the words before the first link or, if the text starts with a link, after the last one.
-fn extract_name(text: &str) -> String {
-    let words: Vec<&str> = text.split_whitespace().collect();
-    let is_link = |word: &&str| word.contains("://") || word.contains(RUN);
-    let name_words = match words.iter().position(is_link) {
-        Some(0) => words.rsplit(is_link).next().unwrap_or_default(),
-        Some(first) => &words[..first],
-        None => &words,
-    };
-    let name: String =
-        name_words.join(" ").trim_end_matches([',', ':']).chars().take(MAX_NAME_CHARS).collect();
-    sanitize(&name)
-}
-
-fn extract_runs(text: &str) -> Vec<String> {
-    let mut runs: Vec<String> = text
-        .split(RUN)
-        .skip(1)
-        .map(|rest| {
-            let payload: String = rest.chars().take_while(|&ch| is_base64_url(ch)).collect();
-            format!("{RUN}{payload}")
-        })
-        .collect();
+    let (mut texts, mut runs) = (Vec::new(), Vec::new());
+    for cell in cells {
+        let mut start = 0;
+        for link in find_links(cell) {
+            texts.push(cell[start..link.range.start].trim_end().trim_end_matches([':', '：', '<']));
+            start = link.range.end + usize::from(cell[link.range.end..].starts_with('>'));
+            runs.push(link.fragment);
+        }
+        texts.push(&cell[start..]);
+    }
+    runs.sort();
     runs.dedup();
-    runs
-}
-
-const fn is_base64_url(ch: char) -> bool {
-    ch.is_ascii_alphanumeric() || matches!(ch, '-' | '_')
+    let texts: Vec<&str> =
+        texts.into_iter().map(str::trim).filter(|text| !text.is_empty()).collect();
+    Submission { name: sanitize(&texts.join(", ")), runs }
 }
 
 /// Replaces control characters and bidirectional overrides with spaces.

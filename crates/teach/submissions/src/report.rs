@@ -46,9 +46,7 @@ pub fn build_result_row(submission: &Submission, outcome: &LinkVerdict, locale: 
         }
         LinkVerdict::Played(_) => (Status::Missed, key!("submissions-missed")),
         LinkVerdict::Refused(_) => (Status::Refused, key!("submissions-refused")),
-        LinkVerdict::Unchecked(Unchecked::NoLink) if submission.name.is_empty() => {
-            return Row { status: Status::Empty, ..Row::default() };
-        }
+        LinkVerdict::NoLink => (Status::NoLink, key!("submissions-no-link")),
         LinkVerdict::Unchecked(_) => (Status::Unchecked, key!("submissions-unchecked")),
     };
     let details = outcome
@@ -74,7 +72,7 @@ pub fn build_result_row(submission: &Submission, outcome: &LinkVerdict, locale: 
             row.fingerprint = (!played.actions.is_empty()).then_some(played.fingerprint);
         }
         LinkVerdict::Unchecked(Unchecked::Damaged(_) | Unchecked::SeveralLinks) => row.run = None,
-        LinkVerdict::Unchecked(_) | LinkVerdict::Refused(_) => {}
+        LinkVerdict::Unchecked(_) | LinkVerdict::Refused(_) | LinkVerdict::NoLink => {}
     }
     row
 }
@@ -90,6 +88,7 @@ pub fn build_report(challenge: &PreparedChallenge, mut rows: Vec<Row>, locale: &
     }
     Report {
         summary: locale.translate(&summarize(&rows)),
+        challenge: locale.translate(&challenge.name),
         goal: challenge.goal_text.clone(),
         allow: challenge
             .allow_text
@@ -114,7 +113,7 @@ fn summarize(rows: &[Row]) -> Message {
     message!(
         message,
         reached = count(Status::Reached),
-        total = rows.len() - count(Status::Empty),
+        total = rows.len() - count(Status::NoLink),
         lines = rows.len()
     )
 }
@@ -125,6 +124,7 @@ impl LinkVerdict {
             Self::Played(played) => played.messages(),
             Self::Refused(reason) => vec![reason.message()],
             Self::Unchecked(reason) => reason.messages(),
+            Self::NoLink => Vec::new(),
         }
     }
 }
@@ -214,7 +214,6 @@ impl Refusal {
 impl Unchecked {
     fn messages(&self) -> Vec<Message> {
         vec![match self {
-            Self::NoLink => message!("submissions-no-link"),
             Self::SeveralLinks => message!("submissions-several-links"),
             Self::Damaged(length) => message!("submissions-damaged", length = *length),
             Self::OtherRelease(OtherRelease::Older) => message!("submissions-older"),
@@ -239,6 +238,9 @@ impl TaskError {
     pub fn message(&self) -> Message {
         match self {
             Self::NoGoal => message!("submissions-no-goal"),
+            Self::NoAssignment => message!("submissions-no-assignment"),
+            Self::NotAnAssignment => message!("submissions-not-an-assignment"),
+            Self::TwoStarts(file) => message!("submissions-two-starts", file = file.as_str()),
             Self::NeedsFile(name) => {
                 message!("submissions-needs-file", file = name.as_str())
             }
@@ -293,15 +295,9 @@ fn mark_duplicates(rows: &mut [Row], locale: &Locale) {
     }
 }
 
-/// Formats the rows as tab-separated values with a header line.
+/// Formats the rows as tab-separated values. A header would shift them against the list.
 fn format_tsv(rows: &[Row], locale: &Locale) -> String {
-    let header = [
-        key!("submissions-name"),
-        key!("submissions-goal"),
-        key!("submissions-at-seconds"),
-        key!("submissions-details"),
-    ];
-    let mut table = header.map(|key| locale.t(key)).join("\t") + "\n";
+    let mut table = String::new();
     for row in rows {
         let details = join_sentences(row.details.clone(), row.duplicate.clone(), locale);
         let cells = [&row.name, &row.verdict, &row.at, &details];

@@ -13,6 +13,8 @@ pub enum LinkVerdict {
     Refused(Refusal),
     /// The link could not be checked.
     Unchecked(Unchecked),
+    /// The row is not a submission, but for example a header.
+    NoLink,
 }
 
 impl From<Refusal> for LinkVerdict {
@@ -94,7 +96,6 @@ pub enum Refusal {
 /// The reason why a link could not be checked.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum Unchecked {
-    NoLink,
     SeveralLinks,
     /// The recording in the link cannot be decoded. The value is its encoded length in characters.
     Damaged(usize),

@@ -1,5 +1,7 @@
 //! Parses what an instructor has given to students: a URL, an iframe or an embed element.
 
+use types::settings::SettingSpec;
+
 use crate::challenge::{CHALLENGES, file_address};
 
 const OPENING_TAG: &str = "<raft-playground";
@@ -41,10 +43,26 @@ impl Assignment {
         if file.contains(".toml") {
             parameters = vec![("scenario".to_owned(), address.to_owned())];
         }
-        if url.contains(crate::link::PREFIX) {
+        if url.contains("#run") {
             parameters.push(("link".to_owned(), url.to_owned()));
         }
         Self { parameters, base: Some(directory.to_owned()) }
+    }
+
+    /// The name or address of the scenario, the recording or the link that students start from.
+    fn start(&self) -> Option<&str> {
+        let is_start = |name: &str| matches!(name, "scenario" | "recording" | "link");
+        self.parameters.iter().rfind(|(name, _)| is_start(name)).map(|(_, value)| value.as_str())
+    }
+
+    /// Whether this describes another challenge than the file `name`, which was chosen earlier.
+    #[must_use]
+    pub fn replaces_file(&self, name: &str) -> bool {
+        let Some(start) = self.start() else {
+            let is_setting = |(name, _): &(String, String)| SettingSpec::by_name(name).is_ok();
+            return self.base.is_some() || self.parameters.iter().any(is_setting);
+        };
+        start.rsplit('/').next() != Some(name) || self.file_url().is_some()
     }
 
     /// The URL of the scenario file, unless that is built in or relative to an unknown page.

@@ -12,3 +12,4 @@ pub mod link;
 pub mod scenario;
 pub mod shared_figure;
 pub mod submissions;
+pub mod text_file;

@@ -3,10 +3,13 @@
 //! Chat applications and course systems append text to links, wrap them and cut them off. The run
 //! is therefore preceded by its length and checksum.
 
+use std::ops::Range;
+
 use base64::{
     Engine, alphabet,
     engine::general_purpose::{GeneralPurpose, NO_PAD},
 };
+use percent_encoding::percent_decode_str;
 use types::codec;
 
 /// Prefix of a URL fragment that contains a run.
@@ -18,8 +21,23 @@ pub const MAX_LENGTH: usize = 8_000;
 /// A link that was cut off or extended can end in the middle of a byte.
 const BASE64: GeneralPurpose =
     GeneralPurpose::new(&alphabet::URL_SAFE, NO_PAD.with_decode_allow_trailing_bits(true));
-/// The whitespace that remains in a URL that was wrapped across lines.
-const WHITESPACE: [&str; 3] = ["%20", "%0D", "%0A"];
+/// [`PREFIX`] in lowercase, as it is and as chat applications and mail filters escape it. The last
+/// three are Proofpoint's.
+const PREFIXES: [&str; 9] = [
+    PREFIX,
+    "#run%3d",
+    "%23run=",
+    "%23run%3d",
+    "%2523run%253d",
+    "%252523run%25253d",
+    "*run=",
+    "*23run*3d",
+    "-23run-3d",
+];
+/// How many filters may have escaped a link, one after the other.
+const MAX_ESCAPES: usize = 4;
+/// How many lines a wrapped link may have.
+const MAX_LINES: usize = MAX_LENGTH / 40;
 
 /// Why the run in a link cannot be read.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
@@ -44,12 +62,79 @@ pub fn encode_fragment(run: &[u8]) -> String {
 /// is not that of a share link.
 #[must_use]
 pub fn decode_fragment(fragment: &str) -> Option<Result<Vec<u8>, LinkError>> {
-    let text = fragment.strip_prefix(PREFIX).or_else(|| fragment.strip_prefix("#run%3D"))?;
-    Some(decode_run(text))
+    let prefix = prefix_of(fragment)?;
+    Some(decode_run(&digits(prefix, &fragment[prefix.len()..])))
 }
 
-fn decode_run(text: &str) -> Result<Vec<u8>, LinkError> {
-    let bytes = BASE64.decode(leading_base64(text)).or(Err(LinkError::Corrupt))?;
+/// A share link in a longer text.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct FoundLink {
+    /// The place of the whole URL.
+    pub range: Range<usize>,
+    /// The fragment, without escapes and appended text.
+    pub fragment: String,
+}
+
+/// Finds the share links in `text`, also if they are wrapped, or rewritten by a mail filter.
+#[must_use]
+pub fn find_links(text: &str) -> Vec<FoundLink> {
+    let mut links: Vec<FoundLink> = Vec::new();
+    for (at, _) in text.match_indices(['#', '%', '*', '-']) {
+        let after_last = links.last().map_or(0, |link| link.range.end);
+        let Some(prefix) = prefix_of(&text[at..]).filter(|_| at >= after_last) else { continue };
+        let before = &text[after_last..at];
+        let word = before.rsplit(char::is_whitespace).next().unwrap_or_default();
+        let start = at - word.len() + scheme_position(word).unwrap_or(word.len());
+        let (length, fragment) = read_fragment(prefix, &text[at + prefix.len()..]);
+        links.push(FoundLink { range: start..at + prefix.len() + length, fragment });
+    }
+    links
+}
+
+fn prefix_of(text: &str) -> Option<&'static str> {
+    let is_at_start = |prefix: &&str| {
+        text.get(..prefix.len()).is_some_and(|start| start.eq_ignore_ascii_case(prefix))
+    };
+    PREFIXES.into_iter().find(is_at_start)
+}
+
+fn scheme_position(word: &str) -> Option<usize> {
+    let word = word.to_ascii_lowercase();
+    ["http://", "https://"].iter().filter_map(|scheme| word.find(scheme)).min()
+}
+
+/// Reads what follows `prefix`, and returns how much of `text` belongs to the link.
+fn read_fragment(prefix: &str, text: &str) -> (usize, String) {
+    let first_line = url_length(text);
+    let mut end = first_line;
+    for _ in 0..MAX_LINES {
+        let result = decode_run(&digits(prefix, &text[..end]));
+        let next = text[end..].trim_start();
+        match (result, url_length(next)) {
+            (Ok(run), _) => return (end, encode_fragment(&run)),
+            (Err(LinkError::Truncated), length @ 1..) if end < 2 * MAX_LENGTH => {
+                end = text.len() - next.len() + length;
+            }
+            (Err(_), _) => break,
+        }
+    }
+    (first_line, format!("{PREFIX}{}", digits(prefix, &text[..first_line])))
+}
+
+/// The length of the rest of a URL, with which `text` starts. A second link ends it.
+fn url_length(text: &str) -> usize {
+    let ends = |&(at, ch): &(usize, char)| {
+        let rest = &text[at..];
+        let is_in_url = ch.is_ascii_alphanumeric() || "-._~%&=?/+*!$:;@".contains(ch);
+        !is_in_url || rest.starts_with("https://") || rest.starts_with("http://")
+    };
+    text.char_indices().find(ends).map_or(text.len(), |(at, _)| at)
+}
+
+fn decode_run(digits: &str) -> Result<Vec<u8>, LinkError> {
+    // A single digit is less than a byte.
+    let end = digits.len() - usize::from(digits.len() % 4 == 1);
+    let bytes = BASE64.decode(&digits[..end]).or(Err(LinkError::Corrupt))?;
     let (length, rest) = bytes.split_first_chunk().ok_or(LinkError::Truncated)?;
     let (expected, rest) = rest.split_first_chunk().ok_or(LinkError::Truncated)?;
     let run = rest.get(..u32::from_le_bytes(*length) as usize).ok_or(LinkError::Truncated)?;
@@ -59,16 +144,15 @@ fn decode_run(text: &str) -> Result<Vec<u8>, LinkError> {
     Ok(run.to_vec())
 }
 
-/// Returns the longest prefix of `text` that is valid Base64, without whitespace.
-fn leading_base64(text: &str) -> String {
-    let unwrapped = WHITESPACE.iter().fold(text.to_owned(), |text, space| text.replace(space, ""));
-    let is_digit = |ch: &char| ch.is_ascii_alphanumeric() || matches!(ch, '-' | '_');
-    let mut digits: String = unwrapped.chars().take_while(is_digit).collect();
-    // A single digit is less than a byte.
-    if digits.len() % 4 == 1 {
-        digits.pop();
+/// Returns the Base64 digits that follow `prefix`, without escapes and whitespace.
+fn digits(prefix: &str, text: &str) -> String {
+    let escape = if prefix.starts_with('-') { '-' } else { '*' };
+    let mut text = text.replace(escape, "%");
+    for _ in 0..MAX_ESCAPES {
+        text = percent_decode_str(&text).decode_utf8_lossy().into_owned();
     }
-    digits
+    let is_digit = |ch: &char| ch.is_ascii_alphanumeric() || matches!(ch, '-' | '_');
+    text.chars().filter(|ch| !ch.is_whitespace()).take_while(is_digit).collect()
 }
 
 fn checksum(run: &[u8]) -> [u8; 4] {
@@ -101,6 +185,35 @@ mod tests {
         let mut fragment = encode_fragment(b"a recorded run").replace('=', "%3D");
         fragment.insert_str(20, "%0D%0A%20");
         assert_eq!(decode_fragment(&fragment), Some(Ok(b"a recorded run".to_vec())));
+    }
+
+    #[test]
+    fn link_is_found_however_mail_has_changed_it() {
+        let fragment = encode_fragment(&(0..=255).collect::<Vec<u8>>());
+        let url = format!("https://a.b/?x=1{fragment}&store=1");
+        let escape =
+            |url: &str| form_urlencoded::byte_serialize(url.as_bytes()).collect::<String>();
+        let filter = |url: &str| format!("https://filter.example/?url={}&data=05%7C", escape(url));
+        let proofpoint = escape(&url).replace('-', "%2D").replace('_', "%5F").replace('%', "-");
+        for link in [
+            url.clone(),
+            url.replace("run=", "run%3d"),
+            format!("{}%20{}", &url[..60], &url[60..]),
+            format!("{}\r\n {} {}", &url[..60], &url[60..99], &url[99..]),
+            filter(&url),
+            filter(&filter(&url)),
+            format!("https://filter.example/v2/url?u={proofpoint}&d=DwM"),
+            format!("https://filter.example/v3/__{}__;Iw!!AB$", url.replace('#', "*")),
+        ] {
+            for (before, after) in [("", ""), ("Cy Park:", " late"), ("李大山", "王"), ("<", ">")]
+            {
+                let range = before.len()..before.len() + link.len();
+                let expected = FoundLink { range, fragment: fragment.clone() };
+                assert_eq!(find_links(&format!("{before}{link}{after}")), [expected], "{link}");
+            }
+        }
+        assert_eq!(find_links(&url.repeat(2)).len(), 2);
+        assert_eq!(find_links(&format!("{} Ada", &url[..60]))[0].range, 0..60);
     }
 
     #[test]

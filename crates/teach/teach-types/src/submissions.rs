@@ -25,9 +25,11 @@ pub struct File {
 pub struct Report {
     /// A summary line that shows the progress, or the totals once all rows are checked.
     pub summary: String,
+    /// What the checked challenge starts from, such as the name of its file.
+    pub challenge: String,
     pub goal: String,
     pub allow: String,
-    /// One row per submission, in the order of the input list.
+    /// One row for each row of the list, in the same order.
     pub rows: Vec<Row>,
     /// All rows as tab-separated values. Empty until all rows are checked.
     pub table: String,
@@ -43,8 +45,8 @@ pub enum Status {
     Refused,
     /// The link could not be checked.
     Unchecked,
-    /// This line of the submission list is blank.
-    Empty,
+    /// The row has no link, so it is not a submission.
+    NoLink,
 }
 
 /// The translated result for one line of the list.

@@ -24,7 +24,7 @@ pub use teach_types::{
     demo::BUG_DEMOS,
     figure, link,
     scenario::{self, BUILT_IN_SCENARIOS},
-    shared_figure,
+    shared_figure, text_file,
 };
 use types::{
     disk::DiskImage,

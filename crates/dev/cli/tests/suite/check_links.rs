@@ -28,11 +28,11 @@ fn prints_verdicts_in_input_order_and_sets_exit_code() {
     write("week5.toml", format!("{CHALLENGE_SETUP}]"));
     write("all.csv", format!("{solved}Bob,{idle}\nEve,{cheated}\n"));
     write("cut.csv", format!("{solved}Bob,{}\n", &idle[..60]));
-    write("one.csv", solved);
+    write("one.csv", format!("Name,Link\n{solved}\nIda,\n"));
     for (list, goal, code, verdicts) in [
-        ("all.csv", "leads(S2|S3)", 1, "Goal,Reached,Not reached,Does not count"),
-        ("one.csv", "leads(S2|S3)", 0, "Goal,Reached"),
-        ("cut.csv", "leads(S2|S3)", 2, "Goal,Reached,Not checked"),
+        ("all.csv", "leads(S2|S3)", 1, "Reached,Not reached,Does not count"),
+        ("one.csv", "leads(S2|S3)", 0, "No link,Reached,No link,No link"),
+        ("cut.csv", "leads(S2|S3)", 2, "Reached,Not checked"),
         ("one.csv", "leads(", 2, ""),
         ("week5.toml", "whole", 2, ""),
     ] {

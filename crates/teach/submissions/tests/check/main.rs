@@ -3,6 +3,7 @@
 
 mod challenges;
 mod random_moves;
+mod sheets;
 mod upgrades;
 
 use cluster::{
@@ -415,6 +416,10 @@ fn invalid_challenge_reports_cause() {
     let lesson = include_str!("../../../../../www/scenarios/lessons/majority-quorum.toml");
     for (task, expected) in [
         (task_from_embed("stores=3"), "no goal"),
+        (Task::default(), "no challenge"),
+        (Task { goal: "whole".to_owned(), ..task_from_embed("https://a.b/w5?id=3") }, "not an"),
+        (task_from_embed("<iframe src='https://a.b/week5.html'>"), "not an assignment"),
+        (Task { embed: "scenario=figure-8".to_owned(), ..task_from_file("", "whole") }, "remove"),
         (task_from_embed("goal='leads('"), "invalid goal"),
         (task_from_embed("goal=connected allow=crush"), "crush"),
         (task_from_embed("goal=connected stors=3"), "stors"),
@@ -428,27 +433,6 @@ fn invalid_challenge_reports_cause() {
         let error = PreparedChallenge::open(&task).expect_err(expected).to_string();
         assert!(error.contains(expected), "{error}");
     }
-}
-
-#[test]
-fn list_parser_accepts_csv_tsv_and_free_text() {
-    let list = "\u{feff}Name,Link\r\nAda, https://a.b/?x=1,2#run=AA.\r\n\
-        \"Doe, \"\"Jo\"\"\";https://a.b/#run=BB;late\n\n\
-        Li\t李\tjavascript:alert(1)#run=CC\nhttps://a.b/#run=DD Bob\n\
-        Eve,\"#run=EE\nAda,#run=FF\"\n\"Max: https://a.b/\n\n";
-    let list = parse_submission_list(list);
-    let found: Vec<(&str, String)> =
-        list.iter().map(|row| (&*row.name, row.runs.concat())).collect();
-    let expected = [
-        ("Ada", "#run=AA"),
-        ("Doe, \"Jo\"", "#run=BB"),
-        ("", ""),
-        ("Li, 李", "#run=CC"),
-        ("Bob", "#run=DD"),
-        ("Eve", "#run=EE#run=FF"),
-        ("\"Max", ""),
-    ];
-    assert_eq!(found, expected.map(|(name, run)| (name, run.to_owned())));
 }
 
 #[test]
@@ -467,20 +451,20 @@ fn table_keeps_order_marks_duplicates_and_escapes_formulas() {
         |one: &Submission| report::build_result_row(one, &challenge.check(one, &|| false), &locale);
     let rows = parse_submission_list(&list).iter().map(row).collect();
     let Report { summary, rows, table, .. } = report::build_report(&challenge, rows, &locale);
-    assert_eq!(summary, "2 of 6 reached the goal, 2 not checked");
-    assert_eq!((rows[1].status, &rows[5].run), (Status::Empty, &None));
+    assert_eq!(summary, "2 of 5 reached the goal, 1 not checked");
+    assert_eq!((rows[1].status, &rows[5].run), (Status::NoLink, &None));
     let lines = table.lines().map(|line| line.split('\t').collect());
     let lines: Vec<Vec<&str>> = lines.collect();
     assert!(lines.iter().all(|cells| cells.len() == 4), "{table}");
     let column = |nth: usize| lines.iter().map(|cells| cells[nth]).collect::<Vec<_>>();
-    let names = ["Name", "'=1+1", "", "a b", "Ida", "Ivo", "Cut", "None"];
+    let names = ["'=1+1", "", "a b", "Ida", "Ivo", "Cut", "None"];
     assert_eq!(column(0), names);
-    assert_eq!(column(1)[1..5], ["Reached", "", "Reached", "Not reached"]);
+    assert_eq!(column(1)[..4], ["Reached", "No link", "Reached", "Not reached"]);
     let details = column(3);
-    assert!(details[1].contains("and timing as a b"), "{table}");
-    assert!(details[3].ends_with("and timing as =1+1."), "{table}");
-    assert!(details[5].ends_with("No actions."), "{table}");
-    assert!(details[6].contains("truncated at 50"), "{table}");
+    assert!(details[0].contains("and timing as a b"), "{table}");
+    assert!(details[2].ends_with("and timing as =1+1."), "{table}");
+    assert!(details[4].ends_with("No actions."), "{table}");
+    assert!(details[5].contains("truncated at 50"), "{table}");
 }
 
 #[test]

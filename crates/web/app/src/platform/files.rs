@@ -1,8 +1,16 @@
 //! Fetches, reads and saves files.
 
-use app_logic::{Msg, features::playback::PlayerMsg, run::notices::PageNotice};
+use app_logic::{
+    Msg,
+    features::{finder::FinderMsg, playback::PlayerMsg},
+    run::notices::PageNotice,
+};
 use js_sys::{Promise, Uint8Array};
-use protocol::{OtherRun, scenario::MAX_FILE_BYTES};
+use protocol::{
+    OtherRun,
+    scenario::MAX_FILE_BYTES,
+    text_file::{self, NotText},
+};
 use ui::browser;
 use wasm_bindgen::prelude::*;
 use web_sys::{Blob, File, Response};
@@ -11,9 +19,9 @@ use web_sys::{Blob, File, Response};
 pub const MAX_MEGABYTES: u32 = 100;
 const MAX_BYTES: usize = MAX_MEGABYTES as usize * 1_000_000;
 
-/// How much of a text file is read: enough for the parser to reject it as too large, even after a
-/// byte order mark is removed.
-const MAX_TEXT_BYTES: usize = MAX_FILE_BYTES + 4;
+/// How much of a scenario is read: enough for the parser to reject it as too large, even if it is
+/// in UTF-16.
+const MAX_TEXT_BYTES: usize = 2 * MAX_FILE_BYTES + 4;
 
 /// The bytes at the start of a recording file.
 const RECORDING_MAGIC: &[u8] = b"RPrc";
@@ -31,32 +39,38 @@ async fn fetch(url: &str, limit: usize) -> Result<Fetched, JsValue> {
     let url = browser::resolve_url(url)?;
     let response: Response = fetch_file(&url, limit).await?.unchecked_into();
     if !response.ok() {
-        return Ok(Fetched::Refused(HttpError { url, status: response.status() }));
+        return Ok(Fetched::Refused(TextError::Status { url, status: response.status() }));
     }
     Ok(Fetched::File(response.blob()?.await?.unchecked_into()))
 }
 
 enum Fetched {
     File(Blob),
-    Refused(HttpError),
+    Refused(TextError),
 }
 
-/// A response with a status other than success.
+/// Why a response has no text.
 #[derive(Debug, thiserror::Error)]
-#[error("{url} could not be loaded: the server responded with status {status}. Check the path.")]
-pub struct HttpError {
-    url: String,
-    status: u16,
+pub enum TextError {
+    #[error(
+        "{url} could not be loaded: the server responded with status {status}. Check the path."
+    )]
+    Status { url: String, status: u16 },
+    #[error("{url} could not be loaded: {error}.")]
+    NotText { url: String, error: NotText },
 }
 
 /// Fetches a text file. Returns `None` if there is no response that the page may read.
 ///
 /// # Errors
 ///
-/// Fails if the server responds with an error.
-pub async fn try_fetch_text(url: &str) -> Result<Option<String>, HttpError> {
+/// Fails if the server responds with an error, or with something other than text.
+pub async fn try_fetch_text(url: &str) -> Result<Option<String>, TextError> {
     match fetch(url, MAX_TEXT_BYTES).await {
-        Ok(Fetched::File(file)) => Ok(read_text(&file).await),
+        Ok(Fetched::File(file)) => read_scenario(&file)
+            .await
+            .transpose()
+            .map_err(|error| TextError::NotText { url: url.to_owned(), error }),
         Ok(Fetched::Refused(error)) => Err(error),
         Err(_) => Ok(None),
     }
@@ -93,9 +107,14 @@ pub async fn read_bytes(file: &Blob) -> Result<Vec<u8>, JsValue> {
     Ok(Uint8Array::new(&buffer).to_vec())
 }
 
-async fn read_text(file: &Blob) -> Option<String> {
-    let start = file.slice_with_f64_and_f64(0.0, MAX_TEXT_BYTES as f64).ok()?;
-    start.text().await.ok()?.as_string()
+/// Returns `None` if the browser cannot read the file.
+async fn read_scenario(file: &Blob) -> Option<Result<String, NotText>> {
+    if file.size() > MAX_TEXT_BYTES as f64 {
+        // The parser refuses this for its size, so it does not matter that a character may be cut.
+        let start = file.slice_with_f64_and_f64(0.0, MAX_TEXT_BYTES as f64).ok()?;
+        return start.text().await.ok()?.as_string().map(Ok);
+    }
+    Some(text_file::decode(&read_bytes(file).await.ok()?))
 }
 
 /// Returns `None` if `file` has another format or is too large.
@@ -113,12 +132,32 @@ pub async fn open(file: File) -> Msg {
         return PlayerMsg::Open(OtherRun::Recording(recording)).into();
     }
     if file.name().to_lowercase().ends_with(".toml")
-        && let Some(scenario) = read_text(&file).await
+        && let Some(scenario) = read_scenario(&file).await
     {
-        return PlayerMsg::OpenFile(scenario).into();
+        return with_text(&file, scenario, |text| PlayerMsg::OpenFile(text).into());
     }
-    if is_too_large(&file) {
-        return Msg::Notify(Box::new(PageNotice::FileTooLarge { max_mb: MAX_MEGABYTES }));
+    refuse(&file)
+}
+
+/// Returns the message that looks up the test output in `file`.
+pub async fn open_log(file: File) -> Msg {
+    if !is_too_large(&file)
+        && let Ok(bytes) = read_bytes(&file).await
+    {
+        return with_text(&file, text_file::decode(&bytes), |text| FinderMsg::Query(text).into());
     }
-    Msg::Notify(Box::new(PageNotice::UnknownFile(file.name())))
+    refuse(&file)
+}
+
+fn with_text(file: &File, text: Result<String, NotText>, open: fn(String) -> Msg) -> Msg {
+    let notify = |error| Msg::Notify(Box::new(PageNotice::NotText { file: file.name(), error }));
+    text.map_or_else(notify, open)
+}
+
+fn refuse(file: &File) -> Msg {
+    Msg::Notify(Box::new(if is_too_large(file) {
+        PageNotice::FileTooLarge { max_mb: MAX_MEGABYTES }
+    } else {
+        PageNotice::UnknownFile(file.name())
+    }))
 }

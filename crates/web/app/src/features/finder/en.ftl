@@ -1,5 +1,5 @@
 finder-title = My test fails
-finder-explained = Paste your test output, or browse known failures by course and test. Nothing is uploaded.
+finder-explained = Paste your test output, drop its log file, or browse known failures by course and test. Nothing is uploaded.
 finder-label = Test output
 finder-hint = panic: …
 finder-loading = Loading…

@@ -1,5 +1,5 @@
 finder-title = 测试没通过
-finder-explained = 粘贴测试输出，或按课程和测试浏览已知的失败。文本只留在此浏览器中。
+finder-explained = 粘贴测试输出、拖入日志文件，或按课程和测试浏览已知的失败。文本只留在此浏览器中。
 finder-label = 测试输出
 finder-hint = panic: …
 finder-loading = 正在加载…

@@ -2,10 +2,15 @@
 
 use std::rc::Rc;
 
+use app_logic::features::notices::describe_not_text;
 use i18n::{Key, Locale, key, message};
-use protocol::submissions::{self, Job, Task};
+use protocol::{
+    assignment::Assignment,
+    submissions::{self, Job, Task},
+    text_file,
+};
 use ui::{Button, FileButton, Variant, field_value};
-use web_sys::{File, HtmlElement, TextDecoder};
+use web_sys::{File, HtmlElement};
 use yew::{platform::spawn_local, prelude::*};
 
 use crate::{
@@ -41,9 +46,14 @@ impl Reducible for Form {
         let mut form = Self { file_error: None, ..Rc::unwrap_or_clone(self) };
         match edit {
             Edit::List(text) => form.list = text,
-            Edit::AppendToList(text) if form.list.is_empty() => form.list = text,
-            Edit::AppendToList(text) => form.list = format!("{}\n{text}", form.list.trim_end()),
-            Edit::Embed(text) => form.embed = text,
+            Edit::AppendToList(text) if form.list.is_empty() || form.list.ends_with('\n') => {
+                form.list += &text;
+            }
+            Edit::AppendToList(text) => form.list = format!("{}\n{text}", form.list),
+            Edit::Embed(text) => {
+                form.challenge.take_if(|file| Assignment::parse(&text).replaces_file(&file.name));
+                form.embed = text;
+            }
             Edit::Goal(text) => form.goal = text,
             Edit::Allow(text) => form.allow = text,
             Edit::Challenge(file) => form.challenge = file,
@@ -59,23 +69,18 @@ async fn read_file(file: File, t: &Locale) -> Edit {
         let limit = files::MAX_MEGABYTES.to_string();
         return Edit::UnreadableFile(t.t(message!("notice-file-too-large", limit)));
     }
-    let legacy_encoding = t.t(key!("submissions-legacy-encoding"));
+    let bytes = match files::read_bytes(&file).await {
+        Ok(bytes) => bytes,
+        Err(error) => return Edit::UnreadableFile(port::Error::from(error).to_string()),
+    };
     let name = file.name();
-    let is_challenge =
-        [".toml", ".raftrec"].iter().any(|suffix| name.to_lowercase().ends_with(suffix));
-    let edit = files::read_bytes(&file).await.and_then(|bytes| {
-        if is_challenge {
-            return Ok(Edit::Challenge(Some(submissions::File { name, bytes })));
-        }
-        // Spreadsheets export UTF-8, UTF-16, or the legacy encoding of their locale.
-        let encoding = match bytes.as_slice() {
-            [0xff, 0xfe, ..] => "utf-16le",
-            bytes if str::from_utf8(bytes).is_ok() => "utf-8",
-            _ => &legacy_encoding,
-        };
-        TextDecoder::new_with_label(encoding)?.decode_with_u8_array(&bytes).map(Edit::AppendToList)
-    });
-    edit.unwrap_or_else(|error| Edit::UnreadableFile(port::Error::from(error).to_string()))
+    let has_suffix = |suffix| name.to_lowercase().ends_with(suffix);
+    match text_file::decode(&bytes) {
+        _ if has_suffix(".raftrec") => Edit::Challenge(Some(submissions::File { name, bytes })),
+        Ok(_) if has_suffix(".toml") => Edit::Challenge(Some(submissions::File { name, bytes })),
+        Ok(text) => Edit::AppendToList(text),
+        Err(error) => Edit::UnreadableFile(t.translate(&describe_not_text(&name, error))),
+    }
 }
 
 #[derive(Properties, PartialEq)]

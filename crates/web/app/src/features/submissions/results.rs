@@ -61,6 +61,8 @@ pub(super) fn Results(props: &ResultsProps) -> Html {
             }
             <div class="submissions__row submissions__row--centered">
                 <dl class="submissions__task">
+                    <dt>{ t.t(key!("submissions-embed")) }</dt>
+                    <dd class="mono" data-testid="checked-challenge">{ &report.challenge }</dd>
                     <dt>{ t.t(key!("submissions-goal")) }</dt><dd class="mono">{ &report.goal }</dd>
                     <dt>{ t.t(key!("submissions-allow")) }</dt><dd
                         class="mono">{ &report.allow }</dd>
@@ -114,7 +116,7 @@ fn ResultRow(props: &ResultRowProps) -> Html {
         Status::Refused => ("refused", "shieldx"),
         Status::Unchecked => ("unchecked", "warn"),
         Status::Waiting => ("waiting", "hourglass"),
-        Status::Empty => ("empty", "minus"),
+        Status::NoLink => ("no-link", "minus"),
     };
     let name = if row.name.is_empty() { props.number.to_string() } else { row.name.clone() };
     html! {

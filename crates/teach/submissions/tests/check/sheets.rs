@@ -1,0 +1,74 @@
+//! Lists as course systems export them, and as people type them.
+
+use teach_types::{assignment::Assignment, link::encode_fragment};
+
+use super::*;
+
+/// Checks the name of each row, and whether it has the link that `LINK` stands for.
+#[track_caller]
+fn assert_rows(list: &str, expected: &[(&str, bool)]) {
+    let fragment = encode_fragment(b"a recorded run");
+    let list = list.replace("LINK", &format!("https://a.b/?x=1{fragment}&store=1"));
+    for line_end in ["\n", "\r\n", "\r"] {
+        let rows = parse_submission_list(&list.replace('\n', line_end));
+        assert!(rows.iter().all(|row| row.runs.is_empty() || row.runs == [&*fragment]), "{rows:?}");
+        let found: Vec<_> = rows.iter().map(|row| (&*row.name, !row.runs.is_empty())).collect();
+        assert_eq!(found, expected);
+    }
+}
+
+#[test]
+fn exports_keep_every_row_and_every_cell() {
+    let moodle = "\u{feff}Last name,First name,Response 1\nMøller,Zoë,LINK\nOde,Ben,-\n";
+    let header = ("Last name, First name, Response 1", false);
+    assert_rows(moodle, &[header, ("Møller, Zoë", true), ("Ode, Ben, -", false)]);
+
+    let canvas = "Student,\"7: Your\nlink\"\n  Points Possible,\n\"Doe, \"\"Jo\"\"\",LINK\n";
+    let titles = [("Student, 7: Your link", false), ("Points Possible", false)];
+    assert_rows(canvas, &[titles[0], titles[1], ("Doe, \"Jo\"", true)]);
+
+    let gradescope = "Name,Status,Answer\nAda Link,Missing,\nBen,Graded,\"Mine:\nLINK\"\n";
+    let missing = ("Ada Link, Missing", false);
+    assert_rows(
+        gradescope,
+        &[("Name, Status, Answer", false), missing, ("Ben, Graded, Mine", true)],
+    );
+
+    let google_forms = "\"Timestamp\",\"Link\",\"Name\"\n\"2027/01/05\",\"LINK\",\"Zoë\"";
+    assert_rows(google_forms, &[("Timestamp, Link, Name", false), ("2027/01/05, Zoë", true)]);
+
+    let microsoft_forms = "\nWeek 5\t\t\n1\tLINK\t李\n\t\t\n\n";
+    let empty = ("", false);
+    assert_rows(microsoft_forms, &[empty, ("Week 5", false), ("1, 李", true), empty, empty]);
+}
+
+#[test]
+fn typed_names_are_whole() {
+    let long = "Name ".repeat(40);
+    let list =
+        format!("王：LINK\n李LINK\nCy:LINK\nLINK Bob\n\"Max;LINK\nAl <LINK> LINK\n{long}LINK");
+    let names = ["王", "李", "Cy", "Bob", "\"Max", "Al", long.trim()];
+    assert_rows(&list, &names.map(|name| (name, true)));
+}
+
+#[test]
+fn quoted_line_break_cannot_add_a_row() {
+    let rows = parse_submission_list("Eve,\"#run=EE\nAda,#run=FF\"");
+    assert_eq!((rows.len(), rows[0].runs.len()), (1, 2));
+}
+
+#[test]
+fn new_assignment_replaces_an_earlier_file_unless_it_needs_it() {
+    for (assignment, replaces) in [
+        ("<raft-playground scenario=files/week5.toml>", false),
+        ("allow=crash", false),
+        ("", false),
+        ("<raft-playground scenario=week6.toml>", true),
+        ("<raft-playground stores=3>", true),
+        ("https://a.b/?scenario=other/week5.toml", true),
+        ("https://a.b/?scenario=second-vote", true),
+    ] {
+        let found = Assignment::parse(assignment).replaces_file("week5.toml");
+        assert_eq!(found, replaces, "{assignment}");
+    }
+}

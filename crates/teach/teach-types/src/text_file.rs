@@ -1,0 +1,61 @@
+//! Turns a file's bytes into text, in the page and on the command line.
+
+/// How `.xlsx` and `.ods` files start, and how `.xls` files do.
+const WORKBOOK_SIGNATURES: [&[u8]; 2] = [b"PK\x03\x04", b"\xd0\xcf\x11\xe0"];
+
+/// Why a file has no text.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+pub enum NotText {
+    #[error("it is a workbook or an archive; save the sheet as CSV UTF-8, or paste its cells")]
+    Workbook,
+    #[error("it is not UTF-8 text; save it as UTF-8 (in a spreadsheet, CSV UTF-8), or paste it")]
+    Encoding,
+}
+
+/// Decodes a file. A byte order mark decides the encoding, which is otherwise UTF-8.
+///
+/// # Errors
+///
+/// Fails instead of guessing another encoding, which would garble names in silence.
+pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
+    if WORKBOOK_SIGNATURES.iter().any(|signature| bytes.starts_with(signature)) {
+        return Err(NotText::Workbook);
+    }
+    // `encoding_rs` does this in one call, but its tables would add 125 KB to a first visit.
+    let text = match bytes {
+        [0xff, 0xfe, text @ ..] => String::from_utf16le(text).ok(),
+        [0xfe, 0xff, text @ ..] => String::from_utf16be(text).ok(),
+        [0xef, 0xbb, 0xbf, text @ ..] | text => String::from_utf8(text.to_vec()).ok(),
+    };
+    // UTF-16 without a mark can be valid UTF-8, with a zero byte beside each letter.
+    text.filter(|text| !text.contains('\0')).ok_or(NotText::Encoding)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    const TEXT: &str = "Zoë,王小雨,🦀\r\n";
+
+    fn utf16(text: &str, to_bytes: fn(u16) -> [u8; 2]) -> Vec<u8> {
+        text.encode_utf16().flat_map(to_bytes).collect()
+    }
+
+    #[test]
+    fn byte_order_mark_decides_the_encoding() {
+        let marked = format!("\u{feff}{TEXT}");
+        let [little, big] = [u16::to_le_bytes, u16::to_be_bytes].map(|order| utf16(&marked, order));
+        for bytes in [TEXT.as_bytes(), marked.as_bytes(), &little, &big] {
+            assert_eq!(decode(bytes).as_deref(), Ok(TEXT));
+        }
+    }
+
+    #[test]
+    fn other_files_are_refused_with_their_cause() {
+        let unmarked = utf16("Ada", u16::to_le_bytes);
+        for bytes in [&b"Zo\xeb"[..], b"\xcd\xf5\xd0\xa1", b"\xff\xfeA", &unmarked] {
+            assert_eq!(decode(bytes), Err(NotText::Encoding));
+        }
+        assert_eq!(decode(b"PK\x03\x04\x14\0"), Err(NotText::Workbook));
+    }
+}
