@@ -1,6 +1,6 @@
 //! Tests for extensions to the basic Raft protocol.
 //!
-//! `README.md` lists every feature with its tests.
+//! `docs/internals/raft.md` describes them.
 
 mod check_quorum;
 #[cfg(not(target_arch = "wasm32"))]
