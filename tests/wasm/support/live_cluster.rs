@@ -75,6 +75,7 @@ impl Inbox {
             Ok(
                 message @ (FromConductor::Notice(_)
                 | FromConductor::Opened { .. }
+                | FromConductor::Clusters(_)
                 | FromConductor::StorageFull(_)
                 | FromConductor::OpenElsewhere
                 | FromConductor::TakenOver),

@@ -17,6 +17,8 @@ use wasm_bindgen::{JsCast, JsValue};
 
 const IDENT_KEY: &str = "ident";
 const LAST_WRITE_KEY: &str = "last_write";
+/// Engine 25's name for [`LAST_WRITE_KEY`]. Its disks are only read, to import them.
+const LAST_CYCLE_KEY: &str = "last_cycle";
 const BYTES_FIELD: &str = "bytes";
 const CRC_FIELD: &str = "crc";
 
@@ -86,7 +88,7 @@ fn key_from_js(table: Table, key: &JsValue) -> Option<RowKey> {
     match table {
         Table::Meta => match key.as_string()?.as_str() {
             IDENT_KEY => Some(RowKey::StoreIdent),
-            LAST_WRITE_KEY => Some(RowKey::LastWrite),
+            LAST_WRITE_KEY | LAST_CYCLE_KEY => Some(RowKey::LastWrite),
             _ => None,
         },
         Table::RaftLog => parse_pair(key).map(|(region, first)| RowKey::RaftLog { region, first }),
