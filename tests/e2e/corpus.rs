@@ -199,6 +199,19 @@ async fn clusters_with_one_name_are_listed_opened_and_deleted() -> Result<()> {
 }
 
 #[tokio::test]
+async fn original_with_unreadable_disk_stays_listed() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let profile = Profile::new(&fixture, fixture.server.url("/")).await?;
+        let dump = read(25, "clusters/default.json")?.replacen("last_cycle", "unknown", 1);
+        profile.restore(&dump).await?;
+        profile.open("").await?.wait_for_leader().await?;
+        ensure!(profile.open_list().await? == ["default", "default.e25"]);
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
 async fn interrupted_import_is_repeated() -> Result<()> {
     run_parallel(|fixture| async move {
         let profile = Profile::new(&fixture, fixture.server.url("/")).await?;

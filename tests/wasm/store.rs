@@ -146,7 +146,6 @@ mod writes {
         let (store, first) = boot_store("fill").await;
         store.send(&ToStore::Fill(true));
         let second = next_write(&store, &first).await;
-        assert_refused(&store).await;
         store.controls.fire_timers().await;
         store.controls.wait_for_timer().await;
         assert_eq!(load_disk(&store.name).await, image_after(&[&first]));

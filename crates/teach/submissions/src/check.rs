@@ -11,7 +11,10 @@ use cluster::{
 };
 use mutants::RULE_REGISTRIES;
 use scenario::challenge::Moves;
-use teach_types::link::{MAX_LENGTH, PREFIX, decode_fragment, encode_fragment};
+use teach_types::{
+    link::{MAX_LENGTH, PREFIX, decode_fragment, encode_fragment},
+    shared_figure::LinkPayload,
+};
 use types::{
     ENGINE_VERSION,
     release::OtherRelease,
@@ -247,7 +250,8 @@ fn decode_segment(submission: &Submission) -> Result<Segment, LinkVerdict> {
         })
     };
     let bytes = decode_fragment(fragment).and_then(Result::ok).unwrap_or_default();
-    let chunks = Recording::decompress_link(&bytes, MAX_UNPACKED_BYTES).map_err(unreadable)?;
+    let run = LinkPayload::decode(&bytes).map_err(|release| unreadable(release.into()))?.recording;
+    let chunks = Recording::decompress_link(&run, MAX_UNPACKED_BYTES).map_err(unreadable)?;
     let recording = Recording::decode(&chunks).map_err(unreadable)?;
     let Ok([segment]) = <[Segment; 1]>::try_from(recording.segments) else {
         return Err(Refusal::OtherStart.into());

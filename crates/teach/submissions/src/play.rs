@@ -101,7 +101,7 @@ impl<'a> Player<'a> {
         if let Some(actions) = self.match_scripted_actions(&recorded) {
             self.feed.skip(actions.len() - 1);
             for action in actions {
-                self.apply_action(action);
+                self.apply_action(&action);
             }
             return Ok(());
         }
@@ -114,7 +114,7 @@ impl<'a> Player<'a> {
         if self.allowed.is_some_and(|allowed| !allowed.contains(&permission)) {
             return Err(Refusal::Forbidden { at, action: line, permission });
         }
-        if self.apply_action(action.clone()) && self.decided.is_none() {
+        if self.apply_action(&action) && self.decided.is_none() {
             self.actions.push(StudentAction { at, action, line });
         }
         Ok(())
@@ -143,10 +143,10 @@ impl<'a> Player<'a> {
     }
 
     /// Returns whether the cluster has accepted `action`.
-    fn apply_action(&mut self, action: Action) -> bool {
+    fn apply_action(&mut self, action: &Action) -> bool {
         let is_accepted = self.host.act(action.clone()).is_ok();
         if !is_accepted && self.skipped.is_none() {
-            self.skipped = Some(scenario::action_to_line(&action, &self.host.frame()));
+            self.skipped = Some(scenario::action_to_line(action, &self.host.frame()));
         }
         is_accepted
     }

@@ -1,6 +1,8 @@
 //! Opens what earlier releases have stored in `tests/corpus`, as the page's workers do.
 //! `tests/e2e/corpus.rs` opens the clusters in a browser.
 
+#![expect(clippy::print_stdout, reason = "shows what a change of the engine does to each item")]
+
 use std::{collections::BTreeMap, fs, path::PathBuf};
 
 use base64::{Engine, prelude::BASE64_STANDARD};

@@ -166,12 +166,9 @@ impl StoreWorker {
         });
     }
 
-    /// Blocks while the disk-full fault is active, as if browser storage were exhausted.
+    /// Blocks while the disk-full fault is active. It reports nothing, because the browser's
+    /// storage still works.
     async fn wait_for_space(&self) {
-        if self.is_full.get() {
-            let reason = "simulated full disk".to_owned();
-            CONDUCTOR.send(&FromStore::DiskRefused { reason });
-        }
         while self.is_full.get() {
             TimeoutFuture::new(INITIAL_BACKOFF_MS).await;
         }

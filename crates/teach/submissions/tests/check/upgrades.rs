@@ -119,3 +119,20 @@ fn forged_setup_settings_and_delays_are_not_repeated() {
     let (verdict, _) = expect_not_repeated(check_against_default_challenge(&late));
     assert!(matches!(expect_played(verdict).ending, Ending::Unmet(_)));
 }
+
+#[test]
+fn figure_is_checked_as_its_run() {
+    let url = include_str!("../../../../../tests/corpus/engine-26/links/figure-crash.txt").trim();
+    let mut payload = decode_fragment(url).expect("no run").expect("invalid link");
+    let challenge = PreparedChallenge::open(&task_from_file(CHALLENGE, "")).expect("no challenge");
+    let check = |payload: &[u8]| {
+        let figure = Submission { name: String::new(), runs: vec![encode_fragment(payload)] };
+        challenge.check(&figure, &|| false)
+    };
+    assert!(matches!(check(&payload), LinkVerdict::Refused(Refusal::Setting { .. })));
+    payload[3] += 1;
+    assert_eq!(
+        check(&payload),
+        LinkVerdict::Unchecked(Unchecked::OtherRelease(OtherRelease::Newer))
+    );
+}

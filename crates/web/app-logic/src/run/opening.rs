@@ -334,7 +334,7 @@ pub(crate) fn on_recording(session: &mut Session, result: Result<Vec<u8>, FetchE
             session.open_run(OtherRun::Recording(recording), Source::Shared);
         }
         Err(error) => {
-            abandon_recording(session, ReplayError::Recording { reason: error.to_string() })
+            abandon_recording(session, ReplayError::Recording { reason: error.to_string() });
         }
     }
     if session.setup.embed {

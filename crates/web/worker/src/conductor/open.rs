@@ -229,7 +229,7 @@ impl ConductorWorker {
         match loaded {
             None => self.open_unsaved_cluster(handle, settings).await,
             Some(loaded) if handle.disks == DiskKind::Simulated => {
-                self.open_copy(handle, loaded).await?
+                self.open_copy(handle, loaded).await?;
             }
             // The stores create their disks before virtual time starts.
             Some(Loaded { saved, .. })

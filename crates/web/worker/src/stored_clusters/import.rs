@@ -89,6 +89,7 @@ pub(crate) async fn import(original: &ClusterName) -> Result<Import, OpenError> 
     let db = ClusterDb::open_unchanged(&storage::cluster_storage_name(original)).await?;
     let recording = db.load_recording(&[]).await?;
     let mut data = ClusterData { saved: loaded.saved, disks: Vec::new(), recording };
+    let mut origin = Some(loaded.fingerprint);
     // A copy has only its recording.
     if !list_stores(original).await?.is_empty() {
         for store in data.saved.stores.iter().map(|store| store.id) {
@@ -101,12 +102,16 @@ pub(crate) async fn import(original: &ClusterName) -> Result<Import, OpenError> 
                 Err(error @ (DiskError::Refused { .. } | DiskError::Newer { .. })) => {
                     return Err(error.into());
                 }
-                Err(_) => data.disks.push((store, image::unreadable())),
+                Err(_) => {
+                    data.disks.push((store, image::unreadable()));
+                    // The original has more than the import, so it stays a cluster of its own.
+                    origin = None;
+                }
             }
         }
     }
 
-    match save(name, &data, loaded.fingerprint).await {
+    match save(name, &data, origin).await {
         Ok(cluster) => Ok(Import::Saved(cluster)),
         Err(DiskError::Full) => Ok(Import::StorageFull(data.into())),
         Err(error) => Err(error.into()),
@@ -116,7 +121,7 @@ pub(crate) async fn import(original: &ClusterName) -> Result<Import, OpenError> 
 async fn save(
     name: ClusterName,
     data: &ClusterData,
-    origin: String,
+    origin: Option<String>,
 ) -> Result<ClusterName, DiskError> {
     let (cluster, _lock) = match lock_if_closed(&name).await? {
         Some(lock) if !is_name_taken(&name).await? => (name, lock),
@@ -126,6 +131,6 @@ async fn save(
             claim_unused_name(stem, || || {}).await?
         }
     };
-    write_cluster(&cluster, data, Some(origin)).await?;
+    write_cluster(&cluster, data, origin).await?;
     Ok(cluster)
 }

@@ -57,7 +57,13 @@ impl Finder {
     /// is expanded only if it is an exact match, or the only hit and inside a cause.
     pub(crate) fn set_answer(&mut self, answer: Answer) {
         let is_new = self.answer.as_ref().is_none_or(|old| old.found != answer.found);
-        let is_only_hit = matches!(&answer.found[..], [only] if only.matched_cause.is_some());
+        // Several symptoms can list the same cause.
+        let mut causes = answer
+            .found
+            .iter()
+            .map(|found| found.causes.get(found.matched_cause?.position).map(|cause| &cause.id));
+        let first = causes.next().flatten();
+        let is_only_hit = first.is_some() && causes.all(|cause| cause == first);
         let symptom = (answer.outcome == MatchQuality::Match || is_only_hit).then_some(0);
         self.answer = Some(Rc::new(answer));
         self.failure = None;
