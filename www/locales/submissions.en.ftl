@@ -82,7 +82,7 @@ submissions-other-run = Replaying the actions gives a different run. The link wa
 
 ## A link that cannot be checked
 
-submissions-several-links = This line has several links. Put each on its own line.
+submissions-several-links = This row has several links. Keep only one.
 submissions-damaged = The link is corrupt, or its run data is truncated at { $length } characters.
 submissions-older = The link is from an older version of the playground. Check it with that version.
 submissions-newer = The link is from a newer version of the playground. Check it with that version.

@@ -82,7 +82,7 @@ submissions-other-run = 重放这些操作得到的运行与链接不符。链�
 
 ## A link that cannot be checked
 
-submissions-several-links = 有多个链接。请每行只放一个。
+submissions-several-links = 这一行有多个链接。请只保留一个。
 submissions-damaged = 链接已损坏，或其运行部分在 { $length } 个字符后被截断。
 submissions-older = 链接来自较旧版本的 Playground。请用该版本检查。
 submissions-newer = 链接来自较新版本的 Playground。请用该版本检查。

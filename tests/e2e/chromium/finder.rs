@@ -35,7 +35,7 @@ async fn dropped_log_is_looked_up() -> Result<()> {
         drop_file(&page, "out.log", &log.flat_map(u16::to_le_bytes).collect::<Vec<_>>()).await?;
         page.find(&by("finder-found")).await?;
         drop_file(&page, "gbk.log", b"\xcd\xf5\xd0\xa1").await?;
-        wait_for_text(&page, "notice", "is not UTF-8").await
+        wait_for_text(&page, "finder-file-error", "is not UTF-8").await
     })
     .await
 }

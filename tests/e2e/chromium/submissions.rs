@@ -200,7 +200,8 @@ async fn wrong_file_or_assignment_gives_no_grades() -> Result<()> {
         drop_file(&page, "list.csv", b"\xcd\xf5\xd0\xa1").await?;
         wait_for_text(&page, "error", "is not UTF-8").await?;
 
-        let fields = json!({ "list": list, "embed": "https://a.example/week5", "goal": "whole" });
+        let fields =
+            json!({ "list": list, "embed": "https://a.example/week5", "goal": "connected" });
         fill_form(&page, fields, json!({})).await?;
         page.click(&by("check")).await?;
         wait_for_text(&page, "error", "not an assignment").await?;

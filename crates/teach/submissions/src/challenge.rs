@@ -137,7 +137,7 @@ impl PreparedChallenge {
     ///
     /// Returns [`TaskError`] if the task is invalid or its setup fails.
     pub fn open(task: &Task) -> Result<Self, TaskError> {
-        if task.file.is_none() && task.embed.trim().is_empty() && task.goal.trim().is_empty() {
+        if task.file.is_none() && task.embed.trim().is_empty() {
             return Err(TaskError::NoAssignment);
         }
         let embed = Embed::read(&task.embed)?;
@@ -231,6 +231,10 @@ impl Embed {
                 "disks" if value == "real" => return Err(TaskError::RealDisks),
                 "disks" => {}
                 name if is_display_attribute(name) => {}
+                // An address without a scheme.
+                name if base.is_none() && name.contains('.') => {
+                    return Err(TaskError::NotAnAssignment);
+                }
                 // The page and course systems add parameters of their own to a URL.
                 name if base.is_some() && SettingSpec::by_name(name).is_err() => {}
                 _ => embed.settings.push((name, value)),
@@ -285,7 +289,11 @@ impl Start {
         let text = match (Recording::decode_any(&file.bytes), text_file::decode(&file.bytes)) {
             (Ok(recording), _) => return Ok(Self::Recorded(recording)),
             (Err(_), Ok(text)) => text,
-            (Err(_), Err(error)) if file.name.to_lowercase().ends_with(".toml") => {
+            (Err(_), Err(error))
+                if error == NotText::Workbook
+                    || !file.bytes.contains(&0)
+                    || file.name.to_lowercase().contains(".toml") =>
+            {
                 return Err(TaskError::NotText { file: file.name.clone(), error });
             }
             (Err(error), Err(_)) => return Err(error.into()),

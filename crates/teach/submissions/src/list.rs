@@ -23,10 +23,17 @@ pub struct Submission {
 #[must_use]
 pub fn parse_submission_list(text: &str) -> Vec<Submission> {
     let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n");
-    let mut rest = text.as_str();
+    // A spreadsheet hides this line, which only names the separator.
+    let mut rest = match text.split_once('\n') {
+        Some(("sep=;" | "sep=," | "sep=\t", rows)) => rows,
+        _ => &text,
+    };
+    // Among tabs, a quote after a comma is only text.
+    let has_tabs = rest.lines().find(|line| !line.is_empty()).is_some_and(|row| row.contains('\t'));
+    let separators: &[char] = if has_tabs { &['\t'] } else { &CELL_SEPARATORS };
     let mut list = Vec::new();
     while !rest.is_empty() {
-        let (cells, remaining) = split_row(rest);
+        let (cells, remaining) = split_row(rest, separators);
         list.push(parse_submission(&cells));
         rest = remaining;
     }
@@ -35,28 +42,28 @@ pub fn parse_submission_list(text: &str) -> Vec<Submission> {
 
 /// Returns the cells of the first row and the remaining text. Line breaks within a quoted cell do
 /// not end the row, so a student cannot inject a row under another student's name.
-fn split_row(mut text: &str) -> (Vec<String>, &str) {
+fn split_row<'a>(mut text: &'a str, separators: &[char]) -> (Vec<String>, &'a str) {
+    let is_cell_delimiter = |ch| ch == '\n' || separators.contains(&ch);
     let mut cells = Vec::new();
     loop {
-        let (cell, rest) = split_quoted_cell(text).unwrap_or_else(|| {
+        let (cell, rest) = split_quoted_cell(text, is_cell_delimiter).unwrap_or_else(|| {
             let (cell, rest) = text.split_at(text.find(is_cell_delimiter).unwrap_or(text.len()));
             (cell.to_owned(), rest)
         });
         cells.push(cell);
-        match rest.strip_prefix(CELL_SEPARATORS) {
+        match rest.strip_prefix(separators) {
             Some(rest) => text = rest,
             None => return (cells, rest.strip_prefix('\n').unwrap_or(rest)),
         }
     }
 }
 
-fn is_cell_delimiter(ch: char) -> bool {
-    ch == '\n' || CELL_SEPARATORS.contains(&ch)
-}
-
 /// Splits `text` into the contents of its first cell and the remaining text. Returns `None` if that
 /// cell is not entirely enclosed in quotes.
-fn split_quoted_cell(text: &str) -> Option<(String, &str)> {
+fn split_quoted_cell(
+    text: &str,
+    is_cell_delimiter: impl Fn(char) -> bool,
+) -> Option<(String, &str)> {
     let mut rest = text.strip_prefix('"')?;
     let mut cell = String::new();
     loop {
@@ -77,8 +84,11 @@ fn parse_submission(cells: &[String]) -> Submission {
     for cell in cells {
         let mut start = 0;
         for link in find_links(cell) {
-            texts.push(cell[start..link.range.start].trim_end().trim_end_matches([':', '：', '<']));
-            start = link.range.end + usize::from(cell[link.range.end..].starts_with('>'));
+            texts.push(
+                cell[start..link.range.start].trim_end().trim_end_matches([':', '：', ',', '<']),
+            );
+            start =
+                cell.len() - cell[link.range.end..].trim_start_matches([':', '：', ',', '>']).len();
             runs.push(link.fragment);
         }
         texts.push(&cell[start..]);

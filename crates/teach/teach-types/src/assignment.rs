@@ -43,7 +43,7 @@ impl Assignment {
         if file.contains(".toml") {
             parameters = vec![("scenario".to_owned(), address.to_owned())];
         }
-        if url.contains("#run") {
+        if !crate::link::find_links(&url[address.len()..]).is_empty() {
             parameters.push(("link".to_owned(), url.to_owned()));
         }
         Self { parameters, base: Some(directory.to_owned()) }

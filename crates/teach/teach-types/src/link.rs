@@ -83,10 +83,13 @@ pub fn find_links(text: &str) -> Vec<FoundLink> {
         let after_last = links.last().map_or(0, |link| link.range.end);
         let Some(prefix) = prefix_of(&text[at..]).filter(|_| at >= after_last) else { continue };
         let before = &text[after_last..at];
-        let word = before.rsplit(char::is_whitespace).next().unwrap_or_default();
+        let word = before.rsplit(|ch: char| !ch.is_ascii_graphic()).next().unwrap_or_default();
         let start = at - word.len() + scheme_position(word).unwrap_or(word.len());
         let (length, fragment) = read_fragment(prefix, &text[at + prefix.len()..]);
-        links.push(FoundLink { range: start..at + prefix.len() + length, fragment });
+        // A sentence can mention the prefix.
+        if start < at || fragment != PREFIX {
+            links.push(FoundLink { range: start..at + prefix.len() + length, fragment });
+        }
     }
     links
 }
@@ -111,7 +114,14 @@ fn read_fragment(prefix: &str, text: &str) -> (usize, String) {
         let result = decode_run(&digits(prefix, &text[..end]));
         let next = text[end..].trim_start();
         match (result, url_length(next)) {
-            (Ok(run), _) => return (end, encode_fragment(&run)),
+            (Ok(run), _) => {
+                let fragment = encode_fragment(&run);
+                let rest = text.strip_prefix(&fragment[PREFIX.len()..]);
+                // A name can follow without a space.
+                let name =
+                    rest.filter(|rest| prefix == PREFIX && !rest.starts_with(['&', '?', '%', '_']));
+                return (name.map_or(end, |name| text.len() - name.len()), fragment);
+            }
             (Err(LinkError::Truncated), length @ 1..) if end < 2 * MAX_LENGTH => {
                 end = text.len() - next.len() + length;
             }

@@ -28,14 +28,14 @@ pub fn decode(bytes: &[u8]) -> Result<String, NotText> {
         [0xef, 0xbb, 0xbf, text @ ..] | text => String::from_utf8(text.to_vec()).ok(),
     };
     // UTF-16 without a mark can be valid UTF-8, with a zero byte beside each letter.
-    text.filter(|text| !text.contains('\0')).ok_or(NotText::Encoding)
+    text.filter(|text| !text.bytes().take(2).any(|byte| byte == 0)).ok_or(NotText::Encoding)
 }
 
 #[cfg(test)]
 mod tests {
     use super::*;
 
-    const TEXT: &str = "Zoë,王小雨,🦀\r\n";
+    const TEXT: &str = "Zoë,王小雨,🦀,\0\r\n";
 
     fn utf16(text: &str, to_bytes: fn(u16) -> [u8; 2]) -> Vec<u8> {
         text.encode_utf16().flat_map(to_bytes).collect()

@@ -416,10 +416,15 @@ fn invalid_challenge_reports_cause() {
     let lesson = include_str!("../../../../../www/scenarios/lessons/majority-quorum.toml");
     for (task, expected) in [
         (task_from_embed("stores=3"), "no goal"),
-        (Task::default(), "no challenge"),
-        (Task { goal: "whole".to_owned(), ..task_from_embed("https://a.b/w5?id=3") }, "not an"),
+        (Task { goal: "connected".to_owned(), ..Task::default() }, "no challenge"),
+        (task_from_embed("a.b/week5"), "not an assignment"),
+        (task_from_embed("https://a.b/week5#running"), "not an assignment"),
+        (Task { goal: "connected".to_owned(), ..task_from_embed("https://a.b/w5?id=3") }, "not an"),
         (task_from_embed("<iframe src='https://a.b/week5.html'>"), "not an assignment"),
-        (Task { embed: "scenario=figure-8".to_owned(), ..task_from_file("", "whole") }, "remove"),
+        (
+            Task { embed: "scenario=figure-8".to_owned(), ..task_from_file("", "connected") },
+            "remove",
+        ),
         (task_from_embed("goal='leads('"), "invalid goal"),
         (task_from_embed("goal=connected allow=crush"), "crush"),
         (task_from_embed("goal=connected stors=3"), "stors"),

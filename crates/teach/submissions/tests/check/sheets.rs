@@ -52,6 +52,18 @@ fn typed_names_are_whole() {
 }
 
 #[test]
+fn stray_quotes_and_mentions_do_not_shift_rows() {
+    let list = "Zoë\tLINK\tI tried,\"this\nBen\tLINK\nCy\tLINK\t13\"";
+    assert_rows(list, &[("Zoë, I tried,\"this", true), ("Ben", true), ("Cy, 13\"", true)]);
+    let list = "sep=;\nA link has #run= in it\nhttps://c.d/cy（王）LINK";
+    assert_rows(list, &[("A link has #run= in it", false), ("https://c.d/cy（王）", true)]);
+
+    let link = encode_fragment(b"a recorded run");
+    let rows = parse_submission_list(&format!("{link}:Zoe Moller\n{link}Dee Fox"));
+    assert_eq!([&*rows[0].name, &*rows[1].name], ["Zoe Moller", "Dee Fox"]);
+}
+
+#[test]
 fn quoted_line_break_cannot_add_a_row() {
     let rows = parse_submission_list("Eve,\"#run=EE\nAda,#run=FF\"");
     assert_eq!((rows.len(), rows[0].runs.len()), (1, 2));

@@ -7,20 +7,14 @@ use yew::{platform::spawn_local, prelude::*};
 use super::{use_dispatch, use_file_drop, use_selector};
 use crate::platform::files;
 
-/// Opens a dropped recording or scenario, or a log while *My test fails* is open.
+/// Opens a dropped recording or scenario. *My test fails* takes the file instead while it is open.
 #[hook]
 pub fn use_dropped_files() {
     let dispatch = use_dispatch();
     let is_log = *use_selector(|page| page.overlay == Some(Overlay::Finder));
     use_file_drop(Callback::from(move |dropped: Vec<File>| {
-        let Some(file) = dropped.into_iter().next() else { return };
+        let Some(file) = dropped.into_iter().next().filter(|_| !is_log) else { return };
         let dispatch = dispatch.clone();
-        spawn_local(async move {
-            dispatch.send(if is_log {
-                files::open_log(file).await
-            } else {
-                files::open(file).await
-            });
-        });
+        spawn_local(async move { dispatch.send(files::open(file).await) });
     }));
 }

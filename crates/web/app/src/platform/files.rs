@@ -1,10 +1,6 @@
 //! Fetches, reads and saves files.
 
-use app_logic::{
-    Msg,
-    features::{finder::FinderMsg, playback::PlayerMsg},
-    run::notices::PageNotice,
-};
+use app_logic::{Msg, features::playback::PlayerMsg, run::notices::PageNotice};
 use js_sys::{Promise, Uint8Array};
 use protocol::{
     OtherRun,
@@ -134,30 +130,33 @@ pub async fn open(file: File) -> Msg {
     if file.name().to_lowercase().ends_with(".toml")
         && let Some(scenario) = read_scenario(&file).await
     {
-        return with_text(&file, scenario, |text| PlayerMsg::OpenFile(text).into());
+        return scenario.map_or_else(
+            |error| Msg::Notify(Box::new(PageNotice::NotText { file: file.name(), error })),
+            |text| PlayerMsg::OpenFile(text).into(),
+        );
     }
-    refuse(&file)
+    Msg::Notify(Box::new(refusal(&file)))
 }
 
-/// Returns the message that looks up the test output in `file`.
-pub async fn open_log(file: File) -> Msg {
-    if !is_too_large(&file)
-        && let Ok(bytes) = read_bytes(&file).await
+/// Reads a whole text file.
+///
+/// # Errors
+///
+/// Returns the notice that says why `file` has no text.
+pub async fn read_text(file: &File) -> Result<String, Box<PageNotice>> {
+    if !is_too_large(file)
+        && let Ok(bytes) = read_bytes(file).await
     {
-        return with_text(&file, text_file::decode(&bytes), |text| FinderMsg::Query(text).into());
+        return text_file::decode(&bytes)
+            .map_err(|error| PageNotice::NotText { file: file.name(), error }.into());
     }
-    refuse(&file)
+    Err(refusal(file).into())
 }
 
-fn with_text(file: &File, text: Result<String, NotText>, open: fn(String) -> Msg) -> Msg {
-    let notify = |error| Msg::Notify(Box::new(PageNotice::NotText { file: file.name(), error }));
-    text.map_or_else(notify, open)
-}
-
-fn refuse(file: &File) -> Msg {
-    Msg::Notify(Box::new(if is_too_large(file) {
+fn refusal(file: &File) -> PageNotice {
+    if is_too_large(file) {
         PageNotice::FileTooLarge { max_mb: MAX_MEGABYTES }
     } else {
         PageNotice::UnknownFile(file.name())
-    }))
+    }
 }

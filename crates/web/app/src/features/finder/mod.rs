@@ -2,6 +2,7 @@
 
 mod cause;
 mod filters;
+mod log_file;
 mod symptom;
 
 use app_logic::{Msg, Overlay, features::finder::FinderMsg};
@@ -48,6 +49,7 @@ fn Finder() -> Html {
                 value={finder.text.clone()}
                 oninput={dispatch.callback(|event: InputEvent|
                     FinderMsg::Query(field_value(&event)))} />
+            <log_file::LogFile />
             if let Some(reason) = &finder.failure {
                 <p class="finder__error" role="alert" data-testid="finder-failure">
                     { t.t(message!("finder-failed", reason = reason.clone())) }

@@ -46,9 +46,8 @@ impl Reducible for Form {
         let mut form = Self { file_error: None, ..Rc::unwrap_or_clone(self) };
         match edit {
             Edit::List(text) => form.list = text,
-            Edit::AppendToList(text) if form.list.is_empty() || form.list.ends_with('\n') => {
-                form.list += &text;
-            }
+            Edit::AppendToList(text) if form.list.trim().is_empty() => form.list = text,
+            Edit::AppendToList(text) if form.list.ends_with('\n') => form.list += &text,
             Edit::AppendToList(text) => form.list = format!("{}\n{text}", form.list),
             Edit::Embed(text) => {
                 form.challenge.take_if(|file| Assignment::parse(&text).replaces_file(&file.name));
@@ -77,7 +76,9 @@ async fn read_file(file: File, t: &Locale) -> Edit {
     let has_suffix = |suffix| name.to_lowercase().ends_with(suffix);
     match text_file::decode(&bytes) {
         _ if has_suffix(".raftrec") => Edit::Challenge(Some(submissions::File { name, bytes })),
-        Ok(_) if has_suffix(".toml") => Edit::Challenge(Some(submissions::File { name, bytes })),
+        Ok(_) if has_suffix(".toml") || has_suffix(".toml.txt") => {
+            Edit::Challenge(Some(submissions::File { name, bytes }))
+        }
         Ok(text) => Edit::AppendToList(text),
         Err(error) => Edit::UnreadableFile(t.translate(&describe_not_text(&name, error))),
     }
