@@ -50,7 +50,7 @@ pub(crate) fn run() {
     port::listen(|data| {
         WORKER.with_borrow_mut(|worker| {
             if let Some(file) = data.dyn_ref::<Blob>() {
-                worker.open_file(file.clone());
+                worker.open_file(file);
             } else {
                 worker.handle_request(PAGE_PORT.decode(data)?);
             }
@@ -168,8 +168,8 @@ impl Worker {
     }
 
     /// Opens a file as a saved run if it starts with the magic number, and otherwise as a program.
-    fn open_file(&mut self, file: Blob) {
-        let get = |name: &str| Reflect::get(&file, &name.into()).unwrap_or_default();
+    fn open_file(&mut self, file: &Blob) {
+        let get = |name: &str| Reflect::get(file, &name.into()).unwrap_or_default();
         let name = get("name").as_string().unwrap_or_default();
         let time = Date::new(&get("lastModified"));
         let time = format!("{:02}:{:02}", time.get_hours(), time.get_minutes());
