@@ -11,7 +11,9 @@ const mapValues = (object, convert) =>
   Object.fromEntries(Object.entries(object).map(([key, value]) => [key, convert(value)]));
 
 function decode(value) {
-  const bytes = (text) => Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
+  // Firefox runs a test's script in a sandbox, whose own buffers are no valid keys.
+  const bytes = (text) =>
+    new window.Uint8Array(Array.from(atob(text), (char) => char.charCodeAt(0)));
   if (value === null || typeof value !== "object") return value;
   if (Array.isArray(value)) return value.map(decode);
   if ("Uint8Array" in value) return bytes(value.Uint8Array);

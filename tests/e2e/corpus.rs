@@ -45,11 +45,8 @@ impl Profile {
     }
 
     async fn call(&self, expression: &str, argument: &str) -> Result<Value> {
-        let source = include_str!("corpus.js");
-        let function = format!("async (...a) => {{ {source}\nreturn await {expression}; }}");
-        // Firefox runs a test's script in a sandbox, whose buffers IndexedDB rejects.
-        let script = "return await window.eval(a[0])(a[1]);";
-        self.page.eval_async(script, &[json!(function), json!(argument)]).await
+        let script = format!("{}\nreturn await {expression};", include_str!("corpus.js"));
+        self.page.eval_async(&script, &[json!(argument)]).await
     }
 
     async fn restore(&self, dump: &str) -> Result<()> {
