@@ -316,18 +316,3 @@ fn escape_cell(text: &str) -> String {
         text.to_owned()
     }
 }
-
-#[cfg(test)]
-mod tests {
-    use super::*;
-
-    #[test]
-    fn cell_never_starts_a_formula() {
-        for start in ["=", "+", "-", "@", "\"", "＝", "＋", "－", "＠"] {
-            for space in ["", " ", "\t", "\r\n"] {
-                assert_eq!(escape_cell(&format!("{space}{start}1")), format!("'{start}1"));
-            }
-        }
-        assert_eq!(escape_cell("a+b\tc"), "a+b c");
-    }
-}

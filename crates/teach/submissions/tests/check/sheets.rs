@@ -64,6 +64,20 @@ fn stray_quotes_and_mentions_do_not_shift_rows() {
 }
 
 #[test]
+fn cell_never_starts_a_formula() {
+    let challenge = PreparedChallenge::open(&task_from_file(CHALLENGE, "")).expect("no challenge");
+    let locale = report::load_locale(Lang::En);
+    for start in ["=", "+", "-", "@", "\"", "＝", "＋", "－", "＠"] {
+        for space in ["", " ", "\t", "\r\n"] {
+            let submission = Submission { name: format!("{space}{start}1"), runs: Vec::new() };
+            let row = report::build_result_row(&submission, &LinkVerdict::NoLink, &locale);
+            let table = report::build_report(&challenge, vec![row], &locale).table;
+            assert!(table.starts_with(&format!("'{start}1\t")), "{table}");
+        }
+    }
+}
+
+#[test]
 fn quoted_line_break_cannot_add_a_row() {
     let rows = parse_submission_list("Eve,\"#run=EE\nAda,#run=FF\"");
     assert_eq!((rows.len(), rows[0].runs.len()), (1, 2));
