@@ -42,15 +42,6 @@ self.fetchFile = async (url, limit) => {
   });
 };
 
-// If the page is already open, pasting a share link may change only the fragment, which the page
-// reads at startup.
-addEventListener("hashchange", () => {
-  if (!/^#(run=|run%3D)/.test(location.hash)) return;
-  // The user may cancel the reload, so this marks only the URL, not the page.
-  root.dataset.pastedUrl = location.href;
-  location.reload();
-});
-
 // A figure that is off screen starts nothing. `loading="lazy"` is not enough, because browsers load
 // such frames thousands of pixels ahead, and some course sites remove the attribute.
 async function waitUntilInView() {

@@ -9,6 +9,8 @@ interface RaftPlaygroundAttributes {
   at?: number | string;
   /** A caption below the title. Defaults to the scenario's caption; "" hides it. */
   caption?: string;
+  /** The name of the real disks. By default, it follows from the page and the element's `id`. */
+  cluster?: string;
   disks?: "real" | "simulated";
   /** The reader's goal, for example `leads(S3); always up(S1 S2 S3)`. */
   goal?: string;

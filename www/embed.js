@@ -8,8 +8,8 @@
   // Changing these reloads the iframe. Keep in sync with app-logic/src/run/options.rs.
   /** @type {(keyof RaftPlaygroundAttributes)[]} */
   const PARAMETERS = [
-    "allow", "at", "caption", "disks", "goal", "lang", "lesson", "paused", "recording", "region",
-    "scenario", "show", "speed", "step", "symptom", "text", "theme", "title", "until",
+    "allow", "at", "caption", "cluster", "disks", "goal", "lang", "lesson", "paused", "recording",
+    "region", "scenario", "show", "speed", "step", "symptom", "text", "theme", "title", "until",
   ];
   // Attributes that take a built-in ID or a file URL.
   const SCENARIO_ATTRIBUTES = ["lesson", "scenario"];
@@ -69,6 +69,19 @@
       if (remaining < 0) controller.terminate();
     };
     return new Response(body.pipeThrough(new TransformStream({ transform }))).blob();
+  }
+
+  /** Names the disks of an element after its page, and its ID or else its place on that page. */
+  function nameDisks(element) {
+    const page = location.host + location.pathname.replace(/\/index\.html?$/, "/");
+    const all = [...element.getRootNode().querySelectorAll("raft-playground[disks=real]")];
+    const place = element.id ? `#${element.id}` : ` ${all.indexOf(element)}`;
+    // FNV-1a, so that the playground's server does not learn the address of the page.
+    let hash = 0x811c9dc5;
+    for (const byte of new TextEncoder().encode(page + place)) {
+      hash = Math.imul(hash ^ byte, 0x01000193);
+    }
+    return `page-${(hash >>> 0).toString(16)}`;
   }
 
   /** Whether the text around `element` is light. Unlike a background, its color is inherited. */
@@ -166,6 +179,9 @@
       for (const { name, value } of this.attributes) {
         const text = fileUrl({ name, value }) ?? (name === "paused" ? value || "1" : value);
         if (!OWN_ATTRIBUTES.test(name)) url.searchParams.set(name.replaceAll("-", "_"), text);
+      }
+      if (url.searchParams.get("disks") === "real" && !url.searchParams.has("cluster")) {
+        url.searchParams.set("cluster", nameDisks(this));
       }
       return url.href;
     }

@@ -119,7 +119,8 @@ async fn toolbar_is_hidden_until_requested() {
 #[wasm_bindgen_test]
 async fn unknown_lesson_shows_error_and_cluster_runs() {
     let mut page = Page::mount("lesson=no-such-lesson").await;
-    let fetch = Effect::FetchLesson("no-such-lesson".to_owned(), 0);
+    let fetch =
+        Effect::FetchLesson("no-such-lesson".to_owned(), protocol::lesson::Progress::default());
     assert!(page.take_effects().contains(&fetch));
 
     let reason = "the file is missing";

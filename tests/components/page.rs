@@ -111,6 +111,7 @@ impl Page {
                 ..Appearance::default()
             },
             shows_guide: setup.options.welcome == Some(true),
+            ..Preferences::default()
         };
         let shared = SharedModel::new(Model::new(setup, preferences));
         let emitted = Rc::new(RefCell::new(VecDeque::new()));
@@ -172,7 +173,7 @@ impl Page {
             match effect {
                 Effect::StartWorker => self.receive(FromConductor::Hello),
                 Effect::Send(message) => self.send(*message),
-                Effect::ParkWorker(_) => {
+                Effect::ParkWorker => {
                     self.parked = Some(std::mem::replace(&mut self.conductor, new_conductor()));
                 }
                 Effect::UnparkWorker => {

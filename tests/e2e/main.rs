@@ -12,6 +12,7 @@ mod disks;
 mod downloads;
 mod element;
 mod embed;
+mod embed_storage;
 mod examples;
 mod figures;
 mod instructors;

@@ -91,7 +91,7 @@ async fn lesson_step_and_scenario_position_survive_reload() -> Result<()> {
 }
 
 #[tokio::test]
-async fn challenge_survives_a_reload_in_its_own_tab_only() -> Result<()> {
+async fn challenge_keeps_its_win_until_the_user_starts_over() -> Result<()> {
     run_parallel(|fixture| async move {
         let url = "/?cluster=challenge&disks=simulated&hooks=1&scenario=examples/week5.toml";
         let session = fixture.browser(&Options::default()).await?;
@@ -112,10 +112,10 @@ async fn challenge_survives_a_reload_in_its_own_tab_only() -> Result<()> {
         page.act(Action::Admin { store, request }).await?;
         page.wait_for_data(&by("goal"), "reached", "true").await?;
         let paused = page.pause().await?;
-        // The replay worker handles requests in order, so these round trips ensure that the page
-        // has saved the run.
+        // The conductor answers in order, so these round trips ensure that the page has saved the
+        // run.
         for _ in 0..2 {
-            page.run_replay_job(protocol::ReplayJob::Share { is_live: true }).await??;
+            page.recording().await?;
         }
         let before = read_store_attributes(&page).await?;
         reload_page(&page).await?;
@@ -126,15 +126,27 @@ async fn challenge_survives_a_reload_in_its_own_tab_only() -> Result<()> {
         ensure!(!after.pace.running);
 
         let driver = &page.session.driver;
+        page.click(&by("home")).await?;
+        page.wait_until_hidden(&by("challenge")).await?;
+        driver.back().await?;
+        page.find(&by("share-submit")).await?;
+        wait_for_store_attributes(&page, &before).await?;
+
         let first = driver.window().await?;
         driver.switch_to_window(driver.new_tab().await?).await?;
         page.open().await?;
-        wait_for_start().await?;
+        page.find(&by("moves-restored")).await?;
+        page.find(&by("share-submit")).await?;
         driver.close_window().await?;
         driver.switch_to_window(first).await?;
 
         page.click(&by("challenge-reset")).await?;
-        wait_for_start().await
+        page.click(&by("confirm-yes")).await?;
+        wait_for_start().await?;
+        reload_page(&page).await?;
+        wait_for_start().await?;
+        ensure!(!page.is_visible(&by("moves-restored")).await?);
+        Ok(())
     })
     .await
 }

@@ -34,7 +34,11 @@ pub fn install() {
     let object = Object::new();
     port.define_request(&object, "act", |id, action| ToConductor::Act { id, action });
     port.define_request(&object, "query", |id, query| ToConductor::Query { id, query });
-    port.define_request(&object, "replay", |id, job| ToConductor::Replay { id, job });
+    port.define_request(&object, "replay", |id, job| ToConductor::Replay {
+        id,
+        run: protocol::JobRun::Cluster,
+        job,
+    });
     port.define_notification(&object, "endReplay", |()| ToConductor::EndReplay);
     port.define_notification(&object, "run", ToConductor::Run);
     port.define_notification(&object, "hook", ToConductor::Hook);

@@ -3,8 +3,10 @@
 use cluster::{Recording, replay::replay};
 use frames::{Frame, ProcessStatus, action::Action};
 use gloo_timers::future::TimeoutFuture;
-use protocol::{Answer, Hashes, Hook, OtherRun, Query, ReplayJob, ReplayResult, Run, ToConductor};
-use types::store::Command;
+use protocol::{
+    Answer, Goal, Hashes, Hook, JobRun, OtherRun, Query, ReplayJob, ReplayResult, Run, ToConductor,
+};
+use types::{id::RegionId, store::Command, time::VirtualTime};
 use wasm_bindgen_test::wasm_bindgen_test;
 
 use crate::{operations::three_replica_settings, support::live_cluster::LiveCluster};
@@ -111,21 +113,27 @@ async fn step_waits_for_slow_store() {
 }
 
 #[wasm_bindgen_test]
-async fn queued_job_does_not_work_on_next_run() {
-    let live = LiveCluster::start("queued-job", three_replica_settings(3)).await;
-    // The second job is queued while the first one waits for the recording.
-    for id in [1, 2] {
-        live.send(&ToConductor::Replay { id, job: ReplayJob::Share { is_live: true } });
-    }
-    live.send(&ToConductor::Watch { id: 3, run: OtherRun::BuiltIn("figure-7".to_owned()) });
-
-    let mut has_opened = false;
-    for _ in 0..3 {
+async fn each_job_works_on_the_run_that_it_names() {
+    let live = LiveCluster::start("job-runs", three_replica_settings(3)).await;
+    let stores = async |run| {
+        let job = ReplayJob::Go { to: Goal::Time(VirtualTime::ZERO), region: RegionId::new(1) };
+        live.send(&ToConductor::Replay { id: 9, run, job });
         match live.next_job_result().await {
-            Ok(ReplayResult::Overview(_)) => has_opened = true,
-            Ok(_) => assert!(!has_opened, "a job has shared the figure instead of the cluster"),
-            Err(_) => {}
+            Ok(ReplayResult::Frame(frame)) => Some(frame.settings.stores),
+            _ => None,
         }
+    };
+    for (id, figure) in [(1, "figure-7"), (2, "figure-8")] {
+        live.send(&ToConductor::Watch { id, run: OtherRun::BuiltIn(figure.to_owned()) });
+        assert!(matches!(live.next_job_result().await, Ok(ReplayResult::Overview(_))));
     }
-    assert!(has_opened);
+    // The second round has a new worker, which must open the figures again.
+    for _ in 0..2 {
+        assert_eq!(stores(JobRun::Other(1)).await, Some(7));
+        assert_eq!(stores(JobRun::Cluster).await, Some(3));
+        assert_eq!(stores(JobRun::Other(2)).await, Some(5));
+        live.send(&ToConductor::EndReplay);
+    }
+    live.send(&ToConductor::EndWatch(1));
+    assert_eq!(stores(JobRun::Other(1)).await, None);
 }

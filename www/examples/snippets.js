@@ -28,7 +28,10 @@ function linkHtml({ title, attributes }) {
 
 /** Works wherever iframes are allowed. The link remains in print, and where they are not. */
 export function iframeHtml(figure) {
-  const url = escapeHtml(playgroundUrl({ ...figure.attributes, embed: "1" }));
+  // An iframe cannot know its page, so its disks need a name of their own.
+  const cluster = `figure-${crypto.getRandomValues(new Uint32Array(1))[0].toString(16)}`;
+  const name = figure.attributes.disks === "real" && { cluster };
+  const url = escapeHtml(playgroundUrl({ ...name, ...figure.attributes, embed: "1" }));
   const title = escapeHtml(figure.title);
   const iframe = `<iframe src="${url}" title="${title}" ${IFRAME_ATTRIBUTES}></iframe>`;
   return `${iframe}\n<p>${linkHtml(figure)}</p>`;

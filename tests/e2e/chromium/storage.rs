@@ -140,33 +140,3 @@ async fn retrying_storage_asks_before_deleting_data() -> Result<()> {
     })
     .await
 }
-
-#[tokio::test]
-async fn view_is_saved_again_after_pasted_link_is_declined() -> Result<()> {
-    // WebDriver accepts the browser's prompt, so the script cancels the reload itself.
-    const DECLINE_LINK: &str = "
-        const savesView = async () => {
-            sessionStorage.clear();
-            document.dispatchEvent(new Event('visibilitychange'));
-            await new Promise((resolve) => setTimeout(resolve));
-            return `raft-playground-view ${location.href}` in sessionStorage;
-        };
-        const ownUrl = location.href;
-        await new Promise((resolve) => {
-            navigation.onnavigate = (event) => {
-                if (event.navigationType === 'reload') resolve(event.preventDefault());
-            };
-            location.hash = 'run=other';
-        });
-        const savesForLink = await savesView();
-        history.replaceState(null, '', ownUrl);
-        return [savesForLink, await savesView()];";
-    run_parallel(|fixture| async move {
-        let page = fixture.page("&stores=3").await?;
-        page.wait_for_leader().await?;
-        let saves: [bool; 2] = page.eval_async(DECLINE_LINK, &[]).await?;
-        ensure!(saves == [false, true], "{saves:?}");
-        Ok(())
-    })
-    .await
-}

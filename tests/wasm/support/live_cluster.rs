@@ -129,6 +129,7 @@ impl LiveCluster {
         self.send(&ToConductor::Open {
             cluster: self.name.clone(),
             settings,
+            former: None,
             take_over: opening == Opening::TakeOver,
             is_paused: opening == Opening::Paused,
             recording: None,
@@ -245,7 +246,7 @@ impl LiveCluster {
 
     /// Runs a job on the replay worker and returns its result.
     pub(crate) async fn replay(&self, job: ReplayJob) -> ReplayResult {
-        self.conductor.send(&ToConductor::Replay { id: 1, job });
+        self.conductor.send(&ToConductor::Replay { id: 1, run: protocol::JobRun::Cluster, job });
         self.next_job_result().await.expect("the job succeeds")
     }
 

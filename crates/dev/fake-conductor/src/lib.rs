@@ -15,7 +15,10 @@ use cluster::{
 };
 use frames::{OperationState, Pace};
 use mutants::RULE_REGISTRIES;
-use protocol::{Answer, ClusterName, DiskKind, FromConductor, Query, QueryError, Run, ToConductor};
+use protocol::{
+    Answer, ClusterName, DiskKind, FromConductor, JobRun, Query, QueryError, ReplayJob, Run,
+    ToConductor,
+};
 use scenario::Script;
 use types::settings::Settings;
 
@@ -130,18 +133,18 @@ impl FakeConductor {
                 let result = self.query(query);
                 self.outbox.extend(result.map(|result| FromConductor::Answer { id, result }));
             }
-            ToConductor::Replay { id, job } if self.answers_jobs => {
-                let result = self.replay.run_job(&job, &mut self.sim);
+            ToConductor::Replay { id, run, job } if self.answers_jobs => {
+                let result = self.replay.run_job(run, &job, &mut self.sim);
                 self.outbox.push_back(FromConductor::Replay { id, result });
             }
-            ToConductor::Watch { id, run } if self.answers_jobs => {
-                let result = self.replay.watch(run);
-                self.outbox.push_back(FromConductor::Replay { id, result });
+            ToConductor::Watch { id, run } => {
+                let job = ReplayJob::Open(run);
+                self.answer(ToConductor::Replay { id, run: JobRun::Other(id), job });
             }
             ToConductor::ListClusters => {
                 self.outbox.push_back(FromConductor::Clusters(Ok(Vec::new())));
             }
-            ToConductor::EndWatch => self.replay = Replay::default(),
+            ToConductor::EndWatch(id) => drop(self.replay.runs.remove(&JobRun::Other(id))),
             _ => {}
         }
     }
@@ -249,7 +252,7 @@ impl FakeConductor {
                 Some(disk) => Ok(Answer::Rows(scheduler::rows_view(store, disk.image()))),
                 None => Err(QueryError::NoSuchStore { store }),
             },
-            Query::Recording => Ok(Answer::Recording(self.sim.recording().to_vec())),
+            Query::Recording | Query::Moves => Ok(Answer::Recording(self.sim.recording().to_vec())),
             Query::Hashes | Query::Disks => return None,
         })
     }

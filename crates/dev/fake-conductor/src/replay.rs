@@ -1,35 +1,31 @@
 //! Runs the replay worker's jobs without a worker.
 
+use std::collections::BTreeMap;
+
 use cluster::{replay::Playback, simulator::Simulation};
-use protocol::{COPY_PREFIX, ClusterName, OtherRun, ReplayError, ReplayJob, ReplayResult};
+use protocol::{COPY_PREFIX, ClusterName, JobRun, ReplayError, ReplayJob, ReplayResult};
 use worker::wire::JobRecording;
 
 #[derive(Default)]
 pub(crate) struct Replay {
-    playback: Option<Playback>,
-    /// Whether the jobs are about another run than the cluster.
-    is_watching: bool,
-    /// The recording of the cluster that `playback` has read.
+    pub(crate) runs: BTreeMap<JobRun, Option<Playback>>,
+    /// The recording of the cluster that its playback has read.
     recording: Vec<u8>,
 }
 
 impl Replay {
-    pub(crate) fn watch(&mut self, run: OtherRun) -> Result<ReplayResult, ReplayError> {
-        self.is_watching = true;
-        worker::run_job(&ReplayJob::Open(run), &JobRecording::Known, &mut self.playback, |_| {})
-    }
-
     pub(crate) fn run_job(
         &mut self,
+        run: JobRun,
         job: &ReplayJob,
         sim: &mut Simulation,
     ) -> Result<ReplayResult, ReplayError> {
         let mut update = JobRecording::Known;
-        if !self.is_watching && self.recording != sim.recording() {
+        if run == JobRun::Cluster && self.recording != sim.recording() {
             self.recording = sim.recording().to_vec();
             update = JobRecording::Other(self.recording.clone());
         }
-        let result = worker::run_job(job, &update, &mut self.playback, |_| {})?;
+        let result = worker::run_job(job, &update, self.runs.entry(run).or_default(), |_| {})?;
         // Only a browser can save a copy.
         if matches!(job, ReplayJob::Copy { .. }) {
             let name = ClusterName::try_from(format!("{COPY_PREFIX}-2")).expect("a valid name");

@@ -59,6 +59,7 @@ impl Session {
         session.conductor.handle(ToConductor::Open {
             cluster: session.page.session.address.cluster.clone(),
             settings,
+            former: None,
             take_over: false,
             is_paused: true,
             recording: None,

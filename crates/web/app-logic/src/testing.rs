@@ -2,7 +2,7 @@
 
 use std::rc::Rc;
 
-use frames::Frame;
+use frames::{Frame, RegionFrame};
 use protocol::{
     DiskKind, FromConductor, Goal, OtherRun, Overview, ReplayJob, ReplayResult, RequestId, Run,
     ToConductor,
@@ -80,7 +80,7 @@ pub(crate) struct SentSeek {
 
 pub(crate) fn sent_seek(effects: &[Effect]) -> Option<SentSeek> {
     sent(effects).into_iter().find_map(|message| match message {
-        ToConductor::Replay { id, job: ReplayJob::Go { to, .. } } => {
+        ToConductor::Replay { id, job: ReplayJob::Go { to, .. }, .. } => {
             Some(SentSeek { id, goal: to })
         }
         _ => None,
@@ -153,4 +153,21 @@ pub(crate) fn frame_mut(model: &mut Model) -> &mut Frame {
     } else {
         &mut session.player_mut().expect("the player is open").frame
     })
+}
+
+/// The entry of the first region in a frame's list, without replicas.
+pub(crate) fn region_frame() -> RegionFrame {
+    let frame = frame(0);
+    RegionFrame {
+        region: frame.region,
+        leader: None,
+        term: frame.stores[0].term,
+        size: None,
+        learners: Vec::new(),
+        is_frozen: false,
+        lacks_store: false,
+        without_quorum: Vec::new(),
+        replicas: Vec::new(),
+        joint: None,
+    }
 }

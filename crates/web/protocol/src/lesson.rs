@@ -3,6 +3,8 @@
 //! The worker parses a lesson file and observes a live cluster. The page forwards messages between
 //! the worker and the conductor without decoding them.
 
+use std::collections::BTreeMap;
+
 use frames::{Frame, action::Action};
 use serde::{Deserialize, Serialize};
 pub use teach_types::challenge::{Challenge, ChallengeEntry, CorrectRun};
@@ -22,8 +24,8 @@ pub enum ToLesson {
         file: String,
         /// The content of the file.
         text: String,
-        /// The first step to show, 0-based.
-        step: usize,
+        /// Where to start.
+        progress: Progress,
     },
     /// Parses an instructor's scenario file.
     Read {
@@ -72,6 +74,20 @@ pub enum ToLesson {
     Goal(String),
 }
 
+/// How far the reader has got in a lesson. The browser stores it.
+#[derive(Debug, Clone, PartialEq, Eq, Default, Serialize, Deserialize)]
+pub struct Progress {
+    /// The current step, 0-based.
+    pub step: usize,
+    /// How many of the step's tasks are complete.
+    pub tasks_done: usize,
+    /// The English text of each prediction, by step. A position could mean another answer once the
+    /// lesson has been edited.
+    pub answers: BTreeMap<usize, String>,
+    /// Whether the reader has ever reached the summary.
+    pub is_finished: bool,
+}
+
 /// A button that the reader can press during a lesson.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Press {
@@ -84,6 +100,8 @@ pub enum Press {
     Answer(usize),
     /// Go to the start of the step with this 0-based index, which may be the current step.
     Go(usize),
+    /// Forget all answers, and go to the first step.
+    StartOver,
 }
 
 /// A message from the lesson worker to the page.

@@ -41,6 +41,15 @@ use types::{
 /// A request ID, chosen by the page to match responses to requests.
 pub type RequestId = u32;
 
+/// The run that a job of the replay worker is about.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum JobRun {
+    /// The conductor's cluster.
+    Cluster,
+    /// The run that [`ToConductor::Watch`] has loaded with this ID.
+    Other(RequestId),
+}
+
 /// A message from the page to the conductor.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ToConductor {
@@ -48,6 +57,9 @@ pub enum ToConductor {
     Open {
         /// The name of the cluster.
         cluster: ClusterName,
+        /// If the cluster does not exist, it starts as a copy of the saved cluster with this name,
+        /// unless another one has done so.
+        former: Option<ClusterName>,
         /// The settings to use if the cluster has to be created.
         settings: Settings,
         /// Whether to take the cluster over from another tab.
@@ -89,26 +101,27 @@ pub enum ToConductor {
         /// As in [`ToConductor::Open`].
         is_paused: bool,
     },
-    /// Submits a job to the replay worker, which uses only this cluster's recording and its own
-    /// memory. The live run continues in the meantime.
+    /// Submits a job to the replay worker, which uses only recordings and its own memory. The live
+    /// run continues in the meantime.
     Replay {
         /// Returned in [`FromConductor::Replay`].
         id: RequestId,
+        run: JobRun,
         /// The job to run.
         job: ReplayJob,
     },
     /// Terminates the replay worker and drops its jobs. The next job starts a new worker.
     EndReplay,
-    /// Loads another run into the replay worker. Jobs refer to that run until
-    /// [`ToConductor::EndWatch`]. The response contains frames spanning the whole run.
+    /// Loads another run into the replay worker, beside those that it has. The response contains
+    /// frames spanning the whole run.
     Watch {
         /// Returned in [`FromConductor::Replay`].
         id: RequestId,
         /// The run to open.
         run: OtherRun,
     },
-    /// Switches the replay worker back to this cluster.
-    EndWatch,
+    /// Drops the run that [`ToConductor::Watch`] has loaded with this ID.
+    EndWatch(RequestId),
     /// Ends a script that is fast-forwarding, with [`ScriptFailure::Canceled`].
     CancelScript,
     /// Asks for [`FromConductor::Clusters`]. This also works if no cluster could be opened.
@@ -169,7 +182,7 @@ pub enum OtherRun {
     },
 }
 
-/// A job for the replay worker. It operates on the cluster's full recording.
+/// A job for the replay worker. It operates on the full recording of a [`JobRun`].
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum ReplayJob {
     /// Replays a segment up to an event, and returns the frame and state hashes there.
@@ -366,9 +379,6 @@ pub enum ReplayError {
     /// A branch would exceed a recording's limits on time or size.
     #[error("the run is too long for a branch; crash the store in a shorter run")]
     BranchTooLong,
-    /// The job is about the displayed run, but the replay worker is opening another one.
-    #[error("another run is loading; wait for it, or cancel it")]
-    Loading,
     /// The selected state could not be saved as a new cluster.
     #[error("failed to save: {reason}")]
     Unsaved {
@@ -415,6 +425,8 @@ pub enum Query {
     Hashes,
     /// The recording of the cluster since its start, as a file.
     Recording,
+    /// The recording without the hashes that locate a divergence. It is far shorter.
+    Moves,
     /// All disks, as a file for `cargo xtask check-disk`.
     Disks,
 }

@@ -45,8 +45,8 @@ impl LessonWorker {
 
     fn handle(&mut self, message: ToLesson) -> Result<Vec<FromLesson>, MessageError> {
         Ok(match message {
-            ToLesson::Open { file, text, step } => {
-                let (player, reactions) = LessonPlayer::open(&file, &text, step)?;
+            ToLesson::Open { file, text, progress } => {
+                let (player, reactions) = LessonPlayer::open(&file, &text, &progress)?;
                 self.player = Some(player);
                 to_responses(reactions)
             }

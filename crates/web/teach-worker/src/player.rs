@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use frames::{Frame, action::Action};
 use protocol::{
     FromConductor, Run, ScriptFailure, ToConductor,
-    lesson::{Answer, LessonView, Press, StepState, Task},
+    lesson::{Answer, LessonView, Press, Progress, StepState, Task},
 };
 use scenario::{LessonFile, LessonStep, ReadError, TaskScript};
 use types::id::RegionId;
@@ -69,13 +69,17 @@ enum Then {
 }
 
 impl LessonPlayer {
-    /// Parses a lesson and starts it at `step` (0-based). Returns the player and the initial
+    /// Parses a lesson and continues it from `progress`. Returns the player and the initial
     /// reactions for the caller to apply.
     ///
     /// # Errors
     ///
     /// Returns [`ReadError`] if the file is missing, invalid or not a lesson.
-    pub fn open(file: &str, text: &str, step: usize) -> Result<(Self, Vec<Reaction>), ReadError> {
+    pub fn open(
+        file: &str,
+        text: &str,
+        progress: &Progress,
+    ) -> Result<(Self, Vec<Reaction>), ReadError> {
         let mut player = Self {
             file: LessonFile::read(file, text)?,
             step: 0,
@@ -85,7 +89,15 @@ impl LessonPlayer {
             pending_resets: 0,
             frame: None,
         };
-        let reactions = player.jump_to(step);
+        let steps = player.file.steps();
+        let position = |(&step, text): (&usize, &String)| {
+            let answers = &steps.get(step)?.answers;
+            Some((step, answers.iter().position(|answer| answer.text.en == *text)?))
+        };
+        player.answers = progress.answers.iter().filter_map(position).collect();
+        player.step = progress.step.min(steps.len() - 1);
+        player.tasks_done = progress.tasks_done.min(player.current_step().tasks().len());
+        let reactions = player.prepare(Then::Wait);
         Ok((player, reactions))
     }
 
@@ -110,6 +122,10 @@ impl LessonPlayer {
     pub fn press(&mut self, press: Press) -> Vec<Reaction> {
         match (press, &self.mode) {
             (Press::Go(step), _) => self.jump_to(step),
+            (Press::StartOver, _) => {
+                self.answers.clear();
+                self.jump_to(0)
+            }
             (Press::Answer(answer), _) if answer < self.current_step().answers.len() => {
                 self.answers.insert(self.step, answer);
                 vec![self.show()]

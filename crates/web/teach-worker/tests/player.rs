@@ -1,5 +1,6 @@
 //! Tests of invalid lessons. The `page` soak in `cli` plays valid ones through the page's model.
 
+use protocol::lesson::Progress;
 use protocol::{ClusterName, DiskKind, FromConductor, ScriptFailure};
 use scenario::Scenario;
 use teach_worker::{LessonPlayer, Reaction};
@@ -7,7 +8,8 @@ use teach_worker::{LessonPlayer, Reaction};
 #[test]
 fn failing_setup_is_reported_with_the_file_name() {
     let text = include_str!("../../../../www/scenarios/lessons/majority-quorum.toml");
-    let (mut player, _) = LessonPlayer::open("mine.toml", text, 0).expect("a valid lesson");
+    let (mut player, _) =
+        LessonPlayer::open("mine.toml", text, &Progress::default()).expect("a valid lesson");
     let cluster = ClusterName::try_from("lesson".to_owned()).expect("a valid name");
     player.on_message(FromConductor::Opened {
         cluster,
@@ -22,11 +24,11 @@ fn failing_setup_is_reported_with_the_file_name() {
 #[test]
 fn open_rejects_scenarios_and_missing_files() {
     assert!(Scenario::read("a scenario", "before = []").is_ok());
-    let error =
-        LessonPlayer::open("a scenario", "before = []", 0).expect_err("a scenario is not a lesson");
+    let error = LessonPlayer::open("a scenario", "before = []", &Progress::default())
+        .expect_err("a scenario is not a lesson");
     assert!(error.to_string().contains("not a lesson"), "{error}");
     for answer in ["", "<!doctype html><title>Not found</title>"] {
-        let error = LessonPlayer::open("lessons/three-of-six.toml", answer, 0);
+        let error = LessonPlayer::open("lessons/three-of-six.toml", answer, &Progress::default());
         let error = error.expect_err("the lesson should not exist").to_string();
         let expected = r#"lesson "three-of-six" does not exist"#;
         assert!(error.starts_with(expected), "{error}");

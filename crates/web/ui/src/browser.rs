@@ -57,10 +57,16 @@ pub fn resolve_url(file: &str) -> Result<String, JsValue> {
     Ok(Url::new_with_base(file, &base)?.href())
 }
 
+/// What the page has attached to the current history entry, or `null`.
+#[must_use]
+pub fn history_state() -> JsValue {
+    window().history().and_then(|history| history.state()).unwrap_or(JsValue::NULL)
+}
+
 /// Replaces the page's URL without reloading. The browser does not allow this in a sandboxed frame.
 pub fn replace_url(url: &str) {
     if let Ok(history) = window().history() {
-        let _ = history.replace_state_with_url(&JsValue::NULL, "", Some(url));
+        let _ = history.replace_state_with_url(&history_state(), "", Some(url));
     }
 }
 

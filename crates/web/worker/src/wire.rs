@@ -2,7 +2,9 @@
 
 use bytes::Bytes;
 use cluster::{HistoryEvent, Report, StoreRequest};
-use protocol::{ClusterName, FromConductor, ReplayError, ReplayJob, ReplayResult, RequestId};
+use protocol::{
+    ClusterName, FromConductor, JobRun, ReplayError, ReplayJob, ReplayResult, RequestId,
+};
 use serde::{Deserialize, Serialize};
 use types::{
     codec,
@@ -44,11 +46,11 @@ pub enum ToStore {
 /// The recording that a replay job operates on.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub enum JobRecording {
-    /// No recording is sent: the job uses the previous job's recording, or generates its own.
+    /// No recording is sent: the job uses the one that its run has, or generates its own.
     Known,
     /// A different recording, in the download format.
     Other(Vec<u8>),
-    /// The previous job's recording, extended with new chunks.
+    /// The run's recording, extended with new chunks.
     Continued {
         /// Sequence number of the first new chunk.
         next: u32,
@@ -65,9 +67,12 @@ pub enum ToReplay {
     Job {
         /// Request ID, echoed in the result.
         id: RequestId,
+        run: JobRun,
         job: ReplayJob,
         recording: JobRecording,
     },
+    /// Drops a run.
+    Close(JobRun),
     /// Initializes the worker and its linearizability checker.
     Begin {
         /// Whether the cluster is new, so its history starts from empty stores.

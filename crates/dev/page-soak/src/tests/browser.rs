@@ -1,11 +1,17 @@
 //! A native stand-in for the page's runtime. It performs the model's effects with the real lesson
 //! worker, symptom finder and replay jobs, and with the files in `www`.
 
-use std::{collections::VecDeque, fs, path::Path, sync::LazyLock};
+use std::{
+    collections::{BTreeMap, VecDeque},
+    fs,
+    path::Path,
+    sync::LazyLock,
+};
 
 use app_logic::{
     Effect, Event, Model, Msg, Preferences,
     features::lessons::course::COURSE_FILES,
+    model::HistoryEntry,
     run::{setup::Setup, url::is_custom_file},
 };
 use cluster::simulator::Simulation;
@@ -33,8 +39,7 @@ pub(super) struct Browser {
     pub(super) destination: Option<String>,
     /// The messages to the page around an embed.
     pub(super) host_messages: Vec<String>,
-    /// The URL to which the page has last changed its own.
-    pub(super) url: Option<String>,
+    pub(super) tab: Tab,
     /// Descriptions of the effects that open, prepare or start a cluster.
     pub(super) trace: Vec<String>,
     /// What the page gets instead of its cluster, the next time that it opens one.
@@ -47,6 +52,47 @@ pub(super) struct Browser {
     inputs: VecDeque<Input>,
     is_playback_due: bool,
     real_ms: u64,
+}
+
+/// What outlasts a page.
+#[derive(Debug, Clone)]
+pub(super) struct Tab {
+    pub(super) storage: BTreeMap<String, String>,
+    /// The URL and the state of each history entry.
+    pub(super) history: Vec<(String, Option<Vec<u8>>)>,
+    pub(super) position: usize,
+}
+
+impl Tab {
+    /// A new tab with this query and fragment.
+    pub(super) fn new(url: &str) -> Self {
+        Self { storage: BTreeMap::new(), history: vec![(url.to_owned(), None)], position: 0 }
+    }
+
+    pub(super) fn url(&self) -> &str {
+        &self.history[self.position].0
+    }
+
+    fn push(&mut self, url: String) {
+        self.position += 1;
+        self.history.truncate(self.position);
+        self.history.push((url, None));
+    }
+
+    fn entry(&self) -> HistoryEntry {
+        let (url, state) = self.history[self.position].clone();
+        let (query, fragment) = url.split_at(url.find('#').unwrap_or(url.len()));
+        HistoryEntry { setup: Setup::from_url(query, fragment), state }
+    }
+
+    /// The page of the current entry, before its first event.
+    pub(super) fn into_browser(self) -> Browser {
+        let HistoryEntry { setup, state: history_state } = self.entry();
+        let memory = self.storage.clone().into_iter().collect();
+        let preferences = Preferences { memory, history_state, ..Preferences::default() };
+        let page = Model::new(setup, preferences);
+        Browser { tab: self, ..Browser::new(page, FakeConductor::default()) }
+    }
 }
 
 enum Input {
@@ -78,7 +124,7 @@ impl Browser {
             page,
             destination: None,
             host_messages: Vec::new(),
-            url: None,
+            tab: Tab::new(""),
             trace: Vec::new(),
             open_failure: None,
             conductor,
@@ -103,6 +149,29 @@ impl Browser {
     /// Sends a user input, and handles everything that it leads to without time passing.
     pub(super) fn send(&mut self, msg: impl Into<Msg>) {
         self.handle(Event::Msg(msg.into()));
+    }
+
+    pub(super) fn reload(&mut self) {
+        *self = self.tab.clone().into_browser();
+        self.handle(Event::Loaded);
+    }
+
+    /// Presses *Back* for -1 and *Forward* for 1. Returns whether there is such an entry.
+    pub(super) fn go(&mut self, entries: isize) -> bool {
+        let target = self.tab.position.checked_add_signed(entries);
+        let Some(position) = target.filter(|position| *position < self.tab.history.len()) else {
+            return false;
+        };
+        self.tab.position = position;
+        self.handle(Event::Navigated(Box::new(self.tab.entry())));
+        true
+    }
+
+    /// Pastes a link that differs from the current URL only in its fragment.
+    pub(super) fn paste_fragment(&mut self, fragment: &str) {
+        let query = self.tab.url().split('#').next().unwrap_or_default();
+        self.tab.push(format!("{query}{fragment}"));
+        self.handle(Event::Navigated(Box::new(self.tab.entry())));
     }
 
     /// Lets real time pass, also for a parked cluster.
@@ -171,11 +240,17 @@ impl Browser {
                 self.conductor.outbox.push_back(FromConductor::Hello);
             }
             Effect::StopWorker => self.conductor = FakeConductor::default(),
-            Effect::ParkWorker(_) => self.parked = Some(std::mem::take(&mut self.conductor)),
+            Effect::ParkWorker => self.parked = Some(std::mem::take(&mut self.conductor)),
             Effect::UnparkWorker => self.conductor = self.parked.take().expect("one is parked"),
             Effect::AdvancePlayback => self.is_playback_due = true,
             Effect::Navigate(url) => self.destination = Some(url),
-            Effect::PushUrl(url) | Effect::ReplaceUrl(url) => self.url = Some(url),
+            Effect::FinishExplore(url) => self.destination = url,
+            Effect::Reload => self.reload(),
+            Effect::PushUrl(url) => self.tab.push(url),
+            Effect::ReplaceUrl(url) => self.tab.history[self.tab.position].0 = url,
+            Effect::SetHistoryState(state) => self.tab.history[self.tab.position].1 = Some(state),
+            Effect::Store { key, value: Some(value) } => drop(self.tab.storage.insert(key, value)),
+            Effect::Store { key, value: None } => drop(self.tab.storage.remove(&key)),
             Effect::PostToHost(message) => self.host_messages.push(message),
             Effect::Finder(question) => {
                 self.inputs.push_back(Input::Event(Event::Finder(Ok(SYMPTOMS.answer(&question)))));
@@ -211,12 +286,12 @@ impl Browser {
                     self.inputs.push_back(Input::ToLesson(ToLesson::Tests { file, text }));
                 }
             }
-            Effect::FetchLesson(id, step) => {
+            Effect::FetchLesson(id, progress) => {
                 self.connect_lesson();
                 let file =
                     if is_custom_file(&id) { id } else { format!("scenarios/lessons/{id}.toml") };
                 let text = fetch(&file);
-                self.inputs.push_back(Input::ToLesson(ToLesson::Open { file, text, step }));
+                self.inputs.push_back(Input::ToLesson(ToLesson::Open { file, text, progress }));
             }
             Effect::FetchFile(url) => {
                 let text = fs::read_to_string(Path::new(WWW).join(&url)).ok();

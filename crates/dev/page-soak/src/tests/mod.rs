@@ -12,6 +12,7 @@ mod motion;
 mod narration;
 mod opening;
 mod positions;
+mod returning;
 mod screen;
 mod search;
 mod soak;

@@ -4,7 +4,7 @@
 use std::sync::LazyLock;
 
 use app_logic::{
-    Effect, Event, Model, Msg, Preferences, commands,
+    Effect, Event, Model, Msg, commands,
     features::{
         challenges::ChallengeMsg,
         client::situations::reset_prompt_key,
@@ -15,13 +15,12 @@ use app_logic::{
     },
     run::{Displayed, setup::Setup},
 };
-use fake_conductor::FakeConductor;
 use frames::action::Action;
 use protocol::{FromConductor, OtherRun, ToConductor, lesson::ToLesson};
 use types::id::StoreId;
 
 use super::{
-    browser::Browser,
+    browser::{Browser, Tab},
     transcript::{ENGLISH, assert_golden},
 };
 
@@ -47,11 +46,14 @@ static FRAGMENTS: LazyLock<Fragments> = LazyLock::new(|| {
 });
 
 /// `#RUN`, `#FIGURE` and `RECORDING` in `url` stand for valid ones.
-fn parse(url: &str) -> Setup {
+fn expand(url: &str) -> String {
     let url = url.replace("RECORDING", RECORDING);
-    let url = url.replace("#RUN", &FRAGMENTS.run).replace("#FIGURE", &FRAGMENTS.figure);
-    let (query, fragment) = url.split_at(url.find('#').unwrap_or(url.len()));
-    Setup::from_url(query, fragment)
+    url.replace("#RUN", &FRAGMENTS.run).replace("#FIGURE", &FRAGMENTS.figure)
+}
+
+/// The opposite of `expand`, for a fragment.
+fn abbreviate(url: &str) -> String {
+    url.split_once("#run=").map_or(url.to_owned(), |(query, _)| format!("{query}#RUN"))
 }
 
 /// The name of an enum's variant.
@@ -66,11 +68,11 @@ pub(super) fn describe_effect(effect: &Effect, page: &Model) -> Option<String> {
         Effect::StartWorker => format!("start {}", page.worker_role()),
         Effect::FetchFile(url) | Effect::FetchRecording(url) => format!("fetch {url}"),
         Effect::FetchScenario(id) => format!("fetch {id}"),
-        Effect::FetchLesson(id, step) => format!("fetch {id} for step {step}"),
+        Effect::FetchLesson(id, progress) => format!("fetch {id} for step {}", progress.step),
         Effect::FetchLessons => "fetch index".to_owned(),
         Effect::FetchPassages(id) => format!("fetch text of {id}"),
-        Effect::PushUrl(url) => format!("push {url}"),
-        Effect::ReplaceUrl(url) => format!("replace {url}"),
+        Effect::PushUrl(url) => format!("push {}", abbreviate(url)),
+        Effect::ReplaceUrl(url) => format!("replace {}", abbreviate(url)),
         Effect::Navigate(url) => format!("navigate {url}"),
         Effect::Lesson(message) if matches!(**message, ToLesson::Goal(_)) => "goal".to_owned(),
         Effect::PostToHost(message) if message.contains("\"ready\"") => "ready".to_owned(),
@@ -80,7 +82,7 @@ pub(super) fn describe_effect(effect: &Effect, page: &Model) -> Option<String> {
 
 fn describe_message(message: &ToConductor) -> Option<String> {
     Some(match message {
-        ToConductor::Open { cluster, settings, take_over, is_paused, recording } => {
+        ToConductor::Open { cluster, settings, take_over, is_paused, recording, .. } => {
             let details = [
                 take_over.then_some(" taking over"),
                 is_paused.then_some(" paused"),
@@ -125,18 +127,15 @@ fn describe_page(page: &Model) -> String {
 }
 
 struct Visit {
-    /// The URL that a reload opens.
-    url: String,
     browser: Browser,
     transcript: String,
 }
 
 impl Visit {
     fn new(url: &str, open_failure: Option<Event>) -> Self {
-        let page = Model::new(parse(url), Preferences::default());
-        let mut browser = Browser::attach(page, FakeConductor::default());
+        let mut browser = Tab::new(&expand(url)).into_browser();
         browser.open_failure = open_failure;
-        let mut visit = Self { url: url.to_owned(), browser, transcript: format!("?{url}\n") };
+        let mut visit = Self { browser, transcript: format!("?{url}\n") };
         visit.step("load", |browser| browser.handle(Event::Loaded));
         visit
     }
@@ -144,21 +143,9 @@ impl Visit {
     fn step(&mut self, name: &str, perform: impl FnOnce(&mut Browser)) {
         perform(&mut self.browser);
         self.browser.wait_ms(200);
-        if let Some(url) = self.browser.url.take() {
-            self.url = url;
-        }
         let trace = std::mem::take(&mut self.browser.trace).join("; ");
         let line = format!("    {name:8}{trace} => {}\n", describe_page(&self.browser.page));
         self.transcript += &line;
-    }
-
-    fn reload(&mut self) {
-        let mut page = Model::new(parse(&self.url), Preferences::default());
-        if let Some(saved) = self.browser.page.view_state() {
-            page.restore_view_state(saved);
-        }
-        self.browser = Browser::attach(page, FakeConductor::default());
-        self.step("reload", |browser| browser.handle(Event::Loaded));
     }
 
     fn describe_links(&mut self) {
@@ -166,7 +153,8 @@ impl Visit {
         let prompt = ENGLISH.t(reset_prompt_key(&page.session));
         self.transcript += &format!("    prompt  {prompt}\n");
         if page.session.setup.embed {
-            self.transcript += &format!("    explore {:?}\n", FullPage::new(page));
+            let FullPage { url, shows } = FullPage::new(page);
+            self.transcript += &format!("    explore {} => {shows:?}\n", abbreviate(&url));
         }
     }
 }
@@ -178,12 +166,11 @@ fn journey(url: &str) -> String {
     }
     visit.describe_links();
     visit.step("act", |browser| browser.send(Msg::Act(CRASH)));
-    visit.reload();
+    visit.step("reload", Browser::reload);
     if visit.browser.page.session.can_undo() {
         visit.step("undo", |browser| browser.send(ChallengeMsg::Undo));
     }
     visit.step("restart", |browser| browser.send(LifecycleMsg::Restart));
-    visit.step("return", |browser| browser.handle(Event::PageRestored));
     let page = &visit.browser.page;
     if !page.session.is_challenge() && page.lessons.open.is_none() {
         visit.step("copy", |browser| {

@@ -244,7 +244,7 @@ fn is_useful(browser: &Browser, hit: &Hit, term: &str, useful: &[&str]) -> bool 
     let name = term.split('(').next().and_then(|path| path.rsplit('.').next()).unwrap_or(term);
     let is_quoted = [&hit.title, &hit.excerpt].iter().any(|text| text.contains(name));
     if hit.group == key!("finder-title") {
-        let mut found = browser.page.finder.answer.iter().flat_map(|answer| &answer.found);
+        let mut found = browser.page.finder.suggestions.iter().flat_map(|answer| &answer.found);
         let Some(symptom) = found.find(|symptom| symptom.id == hit.id) else {
             return false;
         };

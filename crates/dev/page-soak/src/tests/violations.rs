@@ -1,7 +1,7 @@
 //! Opens a scenario file that fails a check in every way, and expects the same report each time.
 
 use app_logic::{
-    Event, Model, Preferences,
+    Event,
     features::{
         checks::{Report, Severity, Status, ViolationView},
         embed::Figure,
@@ -11,7 +11,6 @@ use app_logic::{
     },
     run::setup::Setup,
 };
-use fake_conductor::FakeConductor;
 use types::time::VirtualTime;
 
 use super::{browser::Browser, transcript::ENGLISH};
@@ -63,9 +62,9 @@ fn file_in_url_reports_at_every_position_and_after_reload() {
             assert_reported(&browser, case);
         }
 
-        let mut page = Model::new(Setup::from_query(&query), Preferences::default());
-        page.restore_view_state(browser.page.view_state().expect("the page has a view"));
-        let mut reloaded = Browser::attach(page, FakeConductor::default());
+        let mut tab = browser.tab.clone();
+        tab.history[0].0 = query;
+        let mut reloaded = tab.into_browser();
         reloaded.handle(Event::Loaded);
         reloaded.wait_ms(200);
         assert_reported(&reloaded, case);

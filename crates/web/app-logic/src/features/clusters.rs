@@ -5,9 +5,12 @@ use protocol::{ClusterName, OpenError, ToConductor, storage::StoredCluster};
 use types::release::OtherRelease;
 
 use crate::{
-    Page,
-    features::request::{Context, Request, Requests},
-    run::setup::default_settings,
+    Msg, Page,
+    features::{
+        playback::PlayerMsg,
+        request::{Context, Request, Requests},
+    },
+    run::{Phase, Session, setup::default_settings},
     text::{Message, variants},
 };
 
@@ -21,6 +24,9 @@ pub struct Clusters {
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum ClustersMsg {
+    /// The dialog has been opened.
+    Open,
+    /// Reads the list again, because this tab or another may have changed it.
     Refresh,
     Listed(Result<Vec<StoredCluster>, String>),
     /// Selects a cluster for deletion, or clears the selection.
@@ -32,10 +38,11 @@ pub enum ClustersMsg {
 impl Clusters {
     pub(crate) fn update(&mut self, msg: ClustersMsg, _: &Context, requests: &mut Requests) {
         match msg {
-            ClustersMsg::Refresh => {
+            ClustersMsg::Open => {
                 *self = Self::default();
-                requests.push(Request::Storage(ToConductor::ListClusters));
+                requests.push(ClustersMsg::Refresh);
             }
+            ClustersMsg::Refresh => requests.push(Request::Storage(ToConductor::ListClusters)),
             ClustersMsg::Listed(list) => self.list = Some(list),
             ClustersMsg::Choose(cluster) => self.chosen = cluster,
             ClustersMsg::Delete => {
@@ -56,7 +63,7 @@ pub struct ClusterRow {
     /// Says that the cluster is open, or that an earlier release has saved it.
     pub badge: Option<Message>,
     /// `None` if the cluster is displayed, or cannot be opened from this page.
-    pub url: Option<String>,
+    pub open: Option<Msg>,
     pub undeletable_reason: Option<Key>,
 }
 
@@ -79,7 +86,14 @@ impl ClusterRow {
     fn new(stored: &StoredCluster, page: &Page) -> Self {
         let StoredCluster { name, is_open, contents } = stored;
         let session = &page.session;
-        let is_current = *name == session.address.cluster && session.is_cluster_persisted();
+        let has = |session: &Session| {
+            // While a cluster is imported, the tab has its original open.
+            let is_import = *is_open && session.phase == Phase::Opening;
+            let name = if is_import { name.without_engine() } else { name.clone() };
+            name == session.address.cluster && session.is_cluster_persisted()
+        };
+        let is_home = has(session.home_or_self());
+        let is_current = has(session) || is_home;
         let description = match contents {
             Ok(summary) => message!(
                 "clusters-summary",
@@ -99,15 +113,22 @@ impl ClusterRow {
         };
         // The page that opens an unreadable cluster offers to download its data.
         let is_readable = !matches!(contents, Err(OpenError::OtherRelease(_)));
-        let is_displayed = is_current && !session.shows_recording();
+        let is_displayed = has(session) && !session.shows_recording();
         let can_open = is_readable && !is_displayed && !session.setup.embed;
         let address = session.address.without_challenge().with_real_disks();
+        let open = if is_home {
+            PlayerMsg::GoHome.into()
+        } else {
+            Msg::Navigate(address.url(name, default_settings()))
+        };
+        let reason =
+            if is_current { key!("clusters-open-another") } else { key!("clusters-close-first") };
         Self {
             name: name.clone(),
             description,
             badge,
-            url: can_open.then(|| address.url(name, default_settings())),
-            undeletable_reason: is_open.then_some(key!("clusters-close-first")),
+            open: can_open.then_some(open),
+            undeletable_reason: is_open.then_some(reason),
         }
     }
 }
@@ -143,8 +164,15 @@ mod tests {
         let old = StoredCluster { contents: Err(OtherRelease::Older.into()), ..stored("old.e24") };
         let rows = rows(vec![stored("default"), stored("default.e25"), old]);
         let offers: Vec<_> =
-            rows.iter().map(|row| (row.url.as_deref(), row.undeletable_reason.is_none())).collect();
-        assert_eq!(offers, [(None, false), (Some("?cluster=default.e25"), true), (None, true)]);
+            rows.iter().map(|row| (row.open.clone(), row.undeletable_reason.is_none())).collect();
+        assert_eq!(
+            offers,
+            [
+                (None, false),
+                (Some(Msg::Navigate("?cluster=default.e25".to_owned())), true),
+                (None, true)
+            ]
+        );
     }
 
     #[test]

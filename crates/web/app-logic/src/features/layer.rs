@@ -11,8 +11,7 @@ pub enum Layer {
     Tool,
     /// The presentation view.
     Presentation,
-    /// A pending job that will change the view, such as loading a run. Escape cancels it, unless
-    /// that would lose the moves of a challenge.
+    /// A run that is loading.
     Job,
     /// The view of a past state. Escape does not close a recording, because the user might not be
     /// able to reopen it.
@@ -26,7 +25,7 @@ pub fn top_layer(page: &Page) -> Option<Layer> {
         (Layer::Overlay, page.overlay.is_some()),
         (Layer::Tool, page.stage.partition.tool != Tool::Select),
         (Layer::Presentation, page.presenter.on),
-        (Layer::Job, page.session.has_pending_view_job() && !page.session.is_replaying_moves()),
+        (Layer::Job, page.session.is_opening_run()),
         (Layer::Past, page.session.player().is_some() && !page.session.shows_recording()),
     ];
     topmost_first.into_iter().find_map(|(layer, is_open)| is_open.then_some(layer))

@@ -117,13 +117,14 @@ impl Msg {
         match self {
             Self::Navigate(url) => opens_sandbox(url),
             Self::Player(PlayerMsg::Open(run)) => !Source::of(run).is_derived(),
-            Self::Player(PlayerMsg::GoHome | PlayerMsg::Copy(_)) => true,
+            Self::Player(PlayerMsg::GoHome | PlayerMsg::Copy(_))
+            | Self::Lifecycle(LifecycleMsg::Visit(_)) => true,
             _ => false,
         }
     }
 
-    /// Whether the message needs the displayed run in the replay worker. It cancels a run that is
-    /// still loading, or is ignored if that would lose the displayed run or a challenge's moves.
+    /// Whether the message shows that the user wants to stay with the displayed run. It cancels a
+    /// run that is still loading.
     pub(crate) const fn uses_displayed_run(&self) -> bool {
         matches!(
             self,

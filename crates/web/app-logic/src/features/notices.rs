@@ -42,7 +42,6 @@ pub fn describe_page_notice(notice: &PageNotice) -> Vec<Message> {
         PageNotice::NoMoment(ReplayError::OtherChallenge) => message!("challenge-changed"),
         PageNotice::NoMoment(ReplayError::NoSuchSubject) => message!("steps-not-recorded"),
         PageNotice::NoMoment(ReplayError::BranchTooLong) => message!("steps-branch-too-long"),
-        PageNotice::NoMoment(ReplayError::Loading) => message!("notice-run-loading"),
         PageNotice::NoMoment(ReplayError::NotFound { .. }) => message!("notice-not-found"),
         PageNotice::NoMoment(ReplayError::Unsaved { reason }) => {
             with_reason(key!("notice-unsaved"), reason)

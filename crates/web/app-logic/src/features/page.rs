@@ -24,7 +24,7 @@ use crate::{
         steps::Stepper,
         timeline::TimelineView,
     },
-    run::Session,
+    run::{Session, memory::Memory},
 };
 
 /// The session, and the state of each feature. Views are functions of it.
@@ -37,6 +37,7 @@ pub struct Page {
     pub overlay: Option<Overlay>,
     /// The real time of the latest event, in milliseconds.
     pub(crate) real_ms: f64,
+    pub(crate) memory: Memory,
     pub appearance: Appearance,
     pub attempt: Attempt,
     pub bugs: Bugs,

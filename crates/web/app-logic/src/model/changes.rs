@@ -1,6 +1,6 @@
 //! Tells the features what has happened to the session.
 
-use protocol::{ReplayError, lesson::ToLesson};
+use protocol::lesson::{GoalResult, ToLesson};
 
 use crate::{
     Effect, Model, Msg, Overlay,
@@ -19,7 +19,7 @@ use crate::{
         steps::StepsMsg,
         timeline::TimelineMsg,
     },
-    model::Reload,
+    model::{navigation::Route, view::Views},
     run::{SessionChange, SharedView, opening, queries::Purpose},
 };
 
@@ -27,7 +27,9 @@ impl Model {
     pub(super) fn on_change(&mut self, change: SessionChange) {
         match change {
             SessionChange::Cluster => {
-                self.reload = Reload::default();
+                self.views = Views::default();
+                self.navigation.has_switched = true;
+                self.return_to_cluster(Route::Page);
                 self.page.session.queries.discard(&Purpose::File);
                 self.page.overlay = None;
                 self.request(SidePanelMsg::Close);
@@ -52,17 +54,23 @@ impl Model {
                 if self.session.setup.embed {
                     self.apply_shared_view();
                 }
-                if let Some(verdict) = self.session.challenge.verdict {
-                    self.request(HostMsg::Decided { is_reached: verdict.is_won() });
+                self.views.has_saved_actions = false;
+                if let Some(is_won) = self.session.saved_moves.as_ref().and_then(|run| run.is_won) {
+                    let result = if is_won { GoalResult::Reached } else { GoalResult::Missed };
+                    self.request(ChallengeMsg::Observed(result));
                 } else if let Some(goal) = self.session.goal.clone() {
                     self.request(Effect::Lesson(Box::new(ToLesson::Goal(goal))));
                 }
             }
-            SessionChange::MovesLost => self.reload = Reload::default(),
+            SessionChange::Identified { take_over } => self.on_identified(take_over),
+            SessionChange::MovesLost => {
+                self.views = Views::default();
+                self.request(ChallengeMsg::Moved);
+            }
             SessionChange::Opened => {
                 self.request(TimelineMsg::FitRun);
                 self.apply_shared_view();
-                self.restore_playback_position();
+                self.restore_recording();
             }
             SessionChange::Rewound => self.request(TimelineMsg::Pin),
             SessionChange::Position => {
@@ -79,7 +87,6 @@ impl Model {
                 self.request(ShareMsg::JobsCanceled);
                 self.request(StepsMsg::JobsCanceled);
             }
-            SessionChange::JobRefused(id) => self.on_job_result(id, Err(ReplayError::Loading)),
         }
     }
 

@@ -16,7 +16,7 @@ use crate::{
         checks,
         client::ClientMsg,
         clusters::ClustersMsg,
-        embed::HostMsg,
+        embed::{HostMsg, explore},
         guide::GuideMsg,
         inspector::InspectorMsg,
         presenter::PresenterMsg,
@@ -150,7 +150,9 @@ impl Model {
         let session = &mut self.page.session;
         session.pending.acknowledge(id, result.is_ok());
         session.challenge.moves += usize::from(result.is_ok());
-        self.reload.request = None;
+        self.autosave.on_move();
+        self.views.has_saved_actions = false;
+        self.requests.push(ChallengeMsg::Moved.into());
         let purpose = session.queries.pending.remove(&id);
         if let Err(error) = &result
             && purpose != Some(Purpose::Submit)
@@ -174,6 +176,7 @@ impl Model {
                 self.request(InspectorMsg::RowsBefore(rows));
             }
             (Purpose::Recording, Ok(Answer::Recording(bytes))) => self.save("raftrec", bytes),
+            (Purpose::Autosave, Ok(Answer::Recording(bytes))) => self.on_moves_recorded(bytes),
             (Purpose::Disks, Ok(Answer::Disks(disks))) => {
                 self.save("raftdisks", export::encode(&disks));
             }
@@ -228,7 +231,9 @@ impl Model {
                 self.defer(actions);
             }
             Purpose::Undo => self.on_move_undone(link),
-            Purpose::Autosave => self.on_challenge_saved(link),
+            Purpose::Explore => {
+                self.request(Effect::FinishExplore(Some(explore::url_of_run(self, link))));
+            }
             Purpose::Moves => {
                 // They are about the run with the bug, and would seem to be about the replay.
                 self.page.session.notices.clear();
@@ -245,15 +250,14 @@ impl Model {
             Purpose::OpenRun => session.on_run_opened(Err(error)),
             Purpose::Share => self.request(ShareMsg::Encoded(Err(error))),
             Purpose::HostLink(request) => self.request(HostMsg::Encoded(request, Err(error))),
-            Purpose::Recording | Purpose::Disks if error != ReplayError::Loading => {
-                session.notify(PageNotice::NoFile(None));
+            Purpose::Explore => {
+                session.notify(PageNotice::NoMoment(error));
+                self.request(Effect::FinishExplore(None));
             }
-            Purpose::Copy(_)
-            | Purpose::Figure
-            | Purpose::Moves
-            | Purpose::Undo
-            | Purpose::Recording
-            | Purpose::Disks => session.notify(PageNotice::NoMoment(error)),
+            Purpose::Recording | Purpose::Disks => session.notify(PageNotice::NoFile(None)),
+            Purpose::Copy(_) | Purpose::Figure | Purpose::Moves | Purpose::Undo => {
+                session.notify(PageNotice::NoMoment(error));
+            }
             Purpose::Steps | Purpose::Crash => {
                 session.notify(PageNotice::NoMoment(error));
                 self.request(StepsMsg::JobsCanceled);
@@ -263,10 +267,10 @@ impl Model {
                 self.request(ChallengeMsg::JudgingFailed);
             }
             // These are repeated, or the page shows no result for them.
-            Purpose::Act | Purpose::Autosave | Purpose::Inspect | Purpose::RowsBefore => {}
+            Purpose::Act | Purpose::Inspect | Purpose::RowsBefore => {}
             // These are never jobs.
             Purpose::Submit | Purpose::Setting(_) | Purpose::HostAct(_) => {}
-            Purpose::File | Purpose::Script => {}
+            Purpose::Autosave | Purpose::File | Purpose::Resume | Purpose::Script => {}
         }
     }
 

@@ -26,10 +26,7 @@ impl Model {
             return;
         }
         let session = &mut self.page.session;
-        if msg.uses_displayed_run() && session.has_pending_view_job() {
-            if session.is_replacing_recording() || session.is_replaying_moves() {
-                return;
-            }
+        if msg.uses_displayed_run() && session.is_opening_run() {
             session.cancel_jobs();
             // Otherwise the cancellation would also hit the job that `msg` starts.
             self.drain_requests();
@@ -113,7 +110,7 @@ impl Model {
         }
         match overlay {
             Overlay::NewCluster | Overlay::Settings => self.request(SettingsMsg::Clear),
-            Overlay::Clusters => self.request(ClustersMsg::Refresh),
+            Overlay::Clusters => self.request(ClustersMsg::Open),
             Overlay::Split => self.request(RegionMsg::Reset),
             Overlay::Search => self.request(SearchMsg::Reset),
             Overlay::Finder => self.request(FinderMsg::Refresh),

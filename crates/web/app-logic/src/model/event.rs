@@ -3,7 +3,7 @@
 use protocol::{FetchError, FromConductor, WorkerError, lesson::FromLesson};
 use symptoms::Answer;
 
-use crate::{Msg, run::DownloadProblem};
+use crate::{Msg, model::HistoryEntry, run::DownloadProblem};
 
 /// An input to the update function.
 #[derive(Debug, Clone, PartialEq)]
@@ -40,6 +40,12 @@ pub enum Event {
     Host(String),
     /// The browser is unloading the page, or moving it into its back/forward cache.
     PageHide,
-    /// The browser restored the page from its back/forward cache.
+    /// The browser restored the page from its back/forward cache, without its workers.
     PageRestored,
+    /// The user has pressed *Back* or *Forward*, or has pasted a link that differs in its fragment.
+    Navigated(Box<HistoryEntry>),
+    /// Another tab has written or removed an entry of the memory.
+    StoredElsewhere { key: String, value: Option<String> },
+    /// The browser has refused to store the entry with this key.
+    NotStored(String),
 }

@@ -13,8 +13,8 @@ use crate::{
         search::SearchMsg,
     },
     run::{
-        NamedRun, Opening, Phase, notices::PageNotice, opening, queries::Purpose,
-        url::LOCAL_FILE_URL,
+        NamedRun, Opening, Phase, RunId, memory::work_key, notices::PageNotice, opening,
+        queries::Purpose, url::LOCAL_FILE_URL,
     },
 };
 
@@ -80,6 +80,8 @@ impl Model {
             None => session.address.lesson_url(Some(address)),
         };
         if file.address.is_none() {
+            // All local files have the same address.
+            self.forget(work_key(&RunId::Lesson(LOCAL_FILE_URL.to_owned())));
             self.request(Effect::StoreFile(file.text));
         }
         self.request(Msg::Navigate(url));

@@ -74,7 +74,7 @@ fn reset_restores_settings_from_scenario_file() {
     let reset = Msg::Lifecycle(LifecycleMsg::Reset { use_url_settings: false });
     let settings = challenge_file().script.expect("a scenario").settings;
     let expected = Effect::send(ToConductor::Reset { settings, is_paused: true });
-    assert_eq!(model.update(Event::Msg(reset), 0.0).first(), Some(&expected));
+    assert!(model.update(Event::Msg(reset), 0.0).contains(&expected));
 }
 
 #[test]
@@ -119,7 +119,8 @@ fn challenge_opens_in_its_own_cluster() {
     let url = "?cluster=challenge&disks=simulated&scenario=https://uni.example/a%20b.toml";
     let effects = receive_from_lesson(&mut model, FromLesson::File(Box::new(challenge_file())));
     assert!(
-        effects.ends_with(&[Effect::PushUrl(url.to_owned()), Effect::StartWorker]),
+        effects.contains(&Effect::ReplaceUrl(url.to_owned()))
+            && effects.contains(&Effect::StartWorker),
         "{effects:?}"
     );
     assert_eq!(receive_hello(&mut model), [Effect::FetchFile(URL.to_owned())]);

@@ -5,26 +5,25 @@ use protocol::{ClusterName, DiskKind, Query};
 use types::settings::Settings;
 
 use crate::{
-    Effect, Model, Page,
+    Effect, Model, Overlay, Page,
     features::{
-        challenges::ChallengeMsg, lessons::LessonMsg, search::SearchMsg, settings::LifecycleMsg,
+        challenges::ChallengeMsg, clusters::ClustersMsg, lessons::LessonMsg, settings::LifecycleMsg,
     },
-    model::Reload,
+    model::view::Views,
     run::{
-        Displayed, Origin, Phase, Storage,
-        opening::{self, DeferredAction},
+        Displayed, Origin, Phase, RunId, Storage,
+        opening::{self, DeferredAction, Resumed},
         opens_sandbox,
         queries::Purpose,
-        setup::default_settings,
+        setup::{Setup, default_settings},
     },
 };
 
 impl Model {
     pub(super) fn on_loaded(&mut self) {
-        if opening::on_loaded(&mut self.page.session)
-            && let Some(text) = self.session.setup.options.symptom.clone()
-        {
-            self.request(SearchMsg::Lookup(text));
+        self.restore_tab();
+        if !opening::on_loaded(&mut self.page.session) {
+            self.requests.clear();
         }
     }
 
@@ -66,7 +65,11 @@ impl Model {
                 self.request(Effect::Navigate(url));
             }
             LifecycleMsg::TakeOver => opening::open(session, true),
+            LifecycleMsg::Restart if session.saved_moves.is_some() => {
+                opening::resume(session, Some(Resumed::Moves));
+            }
             LifecycleMsg::Restart => session.restart_worker(),
+            LifecycleMsg::Visit(setup) => self.visit(*setup),
             LifecycleMsg::Reload => {
                 session.storage.is_abandoned = true;
                 session.effects.extend([Effect::StopWorker, Effect::Reload]);
@@ -86,7 +89,7 @@ impl Model {
     /// reload.
     pub(super) fn navigate(&mut self, url: String) {
         if opens_sandbox(&url) && !self.session.setup.embed {
-            self.page.session.open_sandbox(url);
+            self.page.session.open_sandbox(Setup::from_query(&url));
         } else {
             self.request(Effect::Navigate(url));
         }
@@ -99,6 +102,7 @@ impl Model {
             (purpose, session.settings_for_continuation())
         {
             let url = session.address.without_challenge().with_real_disks().url(cluster, settings);
+            self.forget_view(&RunId::Cluster(cluster.clone()));
             self.navigate(url);
             self.defer(actions);
         }
@@ -125,11 +129,7 @@ impl Model {
     pub(super) fn on_opened(&mut self, cluster: ClusterName, disks: DiskKind, resumed: bool) {
         let session = &mut self.page.session;
         session.phase = Phase::Open;
-        // The conductor cannot tell a deleted cluster from one that never existed.
-        let was_deleted = self.reload.pending.as_ref().is_some_and(|view| {
-            view.shows_deletion || (view.is_saved && disks == DiskKind::IndexedDb && !resumed)
-        });
-        if was_deleted {
+        if self.views.pending.as_ref().is_some_and(|view| view.was_deleted(&disks, resumed)) {
             session.report_deleted_storage();
         }
         session.storage = Storage { disks: Some(disks), resumed, ..Storage::default() };
@@ -140,6 +140,9 @@ impl Model {
         self.request(LessonMsg::Start);
         opening::on_opened(&mut self.page.session);
         self.page.session.set_cluster_name(cluster);
+        if self.overlay == Some(Overlay::Clusters) {
+            self.request(ClustersMsg::Refresh);
+        }
     }
 
     /// Wipes every disk and restarts the cluster with `settings`.
@@ -153,9 +156,8 @@ impl Model {
         session.clear_live_run();
         session.selected = None;
         session.storage.resumed = false;
-        session.queries.discard(&Purpose::Autosave);
-        session.queries.discard(&Purpose::Undo);
-        self.reload = Reload::default();
-        opening::reset(session, settings);
+        self.views = Views::default();
+        self.forget_moves();
+        opening::reset(&mut self.page.session, settings);
     }
 }

@@ -10,22 +10,33 @@ mod files_tests;
 #[cfg(test)]
 mod home_tests;
 mod lifecycle;
+mod moves;
+mod navigation;
 mod perform;
-pub mod reload;
+mod saved;
+#[cfg(test)]
+mod saved_tests;
 #[cfg(test)]
 pub(crate) mod tests;
+mod view;
 mod workers;
 
 use std::ops::Deref;
 
+pub use self::navigation::HistoryEntry;
 use crate::{
     Effect, Event, Page,
     features::{
-        challenges::ChallengeMsg, embed::HostMsg, finder::FinderMsg, inspector::InspectorMsg,
-        map::StageMode, request::Request, settings::appearance::Appearance,
+        challenges::ChallengeMsg,
+        embed::HostMsg,
+        finder::FinderMsg,
+        inspector::InspectorMsg,
+        map::StageMode,
+        request::Request,
+        settings::{LifecycleMsg, appearance::Appearance},
     },
-    model::reload::Reload,
-    run::{Phase, Session, notices::PageNotice, opening, setup::Setup},
+    model::{moves::Autosave, navigation::Navigation, view::Views},
+    run::{Content, Phase, Session, memory::Memory, notices::PageNotice, opening, setup::Setup},
 };
 
 /// What the browser remembers about the user.
@@ -34,13 +45,18 @@ pub struct Preferences {
     pub appearance: Appearance,
     /// Whether the user has yet to dismiss the guide.
     pub shows_guide: bool,
+    pub memory: Memory,
+    /// See [`HistoryEntry::state`].
+    pub history_state: Option<Vec<u8>>,
 }
 
 /// The page's state. It dereferences to a [`Page`], and only [`Model::update`] changes that.
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Model {
     page: Page,
-    reload: Reload,
+    navigation: Navigation,
+    views: Views,
+    autosave: Autosave,
     /// The requests that the current step has led to.
     requests: Vec<Request>,
 }
@@ -48,13 +64,16 @@ pub struct Model {
 impl Model {
     /// The state of a page that has just loaded.
     pub fn new(setup: Setup, preferences: Preferences) -> Self {
+        let mut navigation = Navigation::default();
+        let setup = navigation.arrive(HistoryEntry { setup, state: preferences.history_state });
         let mut page = Page {
+            memory: preferences.memory,
             session: Session::new(setup),
             appearance: preferences.appearance,
             ..Page::default()
         };
         page.guide.is_open = preferences.shows_guide;
-        Self { page, ..Self::default() }
+        Self { page, navigation, ..Self::default() }
     }
 
     /// Handles an event at real time `real_ms`, in milliseconds, and returns the effects to
@@ -64,13 +83,14 @@ impl Model {
         self.on_event(event);
         self.show_lesson_view();
         self.drain_requests();
-        self.finish_restore();
-        self.autosave_challenge();
+        self.finish_restoring();
         self.request(ChallengeMsg::Sync);
         self.request(HostMsg::Sync);
         self.drain_requests();
         let shows_map = StageMode::shown(self) == StageMode::Map;
         self.page.session.set_shows_map(shows_map);
+        self.sync_history();
+        self.save_changes();
         std::mem::take(&mut self.page.session.effects)
     }
 
@@ -117,8 +137,14 @@ impl Model {
                 self.request(InspectorMsg::Poll);
             }
             Event::PageHide => session.effects.push(Effect::StopWorker),
-            Event::PageRestored if session.phase == Phase::BadUrl => {}
-            Event::PageRestored => self.on_page_restored(),
+            Event::PageRestored => {
+                if session.phase != Phase::BadUrl && session.setup.content != Content::Submissions {
+                    self.request(LifecycleMsg::Reload);
+                }
+            }
+            Event::Navigated(entry) => self.on_navigated(*entry),
+            Event::StoredElsewhere { key, value } => self.on_stored_elsewhere(key, value),
+            Event::NotStored(key) => drop(self.page.memory.unsaved.insert(key)),
         }
     }
 }

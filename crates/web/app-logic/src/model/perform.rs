@@ -88,7 +88,5 @@ impl Model {
         self.request(InspectorMsg::BeforeAction(action.clone()));
         self.drain_requests();
         self.page.session.act(action, purpose);
-        // The saved run of a challenge is now outdated.
-        self.reload.request = None;
     }
 }

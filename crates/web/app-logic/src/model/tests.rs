@@ -56,7 +56,7 @@ fn sent_action(effects: &[Effect]) -> Option<&Action> {
 #[test]
 fn cluster_opens_after_hello() {
     let mut model = page_at_url("");
-    assert_eq!(model.update(Event::Loaded, 0.0), [Effect::StartWorker]);
+    assert!(model.update(Event::Loaded, 0.0).contains(&Effect::StartWorker));
     let effects = receive(&mut model, FromConductor::Hello);
     assert!(matches!(sent_messages(&effects)[..], [ToConductor::Open { take_over: false, .. }]));
     assert_eq!(model.session.phase, Phase::Opening);
@@ -66,7 +66,7 @@ fn cluster_opens_after_hello() {
 fn invalid_url_does_not_start_cluster() {
     let mut model = page_at_url("stores=99");
     assert_eq!(model.session.phase, Phase::BadUrl);
-    assert_eq!(model.update(Event::Loaded, 0.0), []);
+    assert!(!model.update(Event::Loaded, 0.0).contains(&Effect::StartWorker));
     assert_eq!(model.update(Event::PageRestored, 0.0), []);
 }
 
@@ -244,6 +244,8 @@ fn generated_cluster_name_is_written_to_url() {
         };
         let mut effects = receive(&mut model, message);
         assert_eq!(effects.remove(0), Effect::send(ToConductor::Run(Run::AutoSpeed)));
+        effects.retain(|effect| matches!(effect, Effect::ReplaceUrl(_)));
+        effects.dedup();
         (effects, model.session.address.is_new)
     };
     let url = |text: &str| vec![Effect::ReplaceUrl(text.to_owned())];
@@ -299,10 +301,10 @@ fn downloaded_disk_file_can_be_decoded() {
 }
 
 #[test]
-fn page_restored_from_cache_restarts_conductor() {
+fn page_restored_from_cache_reloads() {
     let mut model = opened_page();
     assert_eq!(model.update(Event::PageHide, 0.0), [Effect::StopWorker]);
-    assert_eq!(model.update(Event::PageRestored, 0.0), [Effect::StartWorker]);
+    assert_eq!(model.update(Event::PageRestored, 0.0), [Effect::StopWorker, Effect::Reload]);
 }
 
 #[test]

@@ -5,25 +5,49 @@ use protocol::{
     link::encode_fragment,
     submissions::{File, Task},
 };
-use serde::{Deserialize, Serialize};
 
-use crate::run::{Content, Origin, Session, queries::Purpose, url::url_param};
+use crate::run::{
+    Content, Origin, Session,
+    queries::Purpose,
+    url::{time_value, url_param},
+};
 
 /// How far the user has got in a challenge.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, Default, Serialize, Deserialize)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Default)]
 pub struct Standing {
     /// `None` while the challenge is undecided.
     pub verdict: Option<ChallengeVerdict>,
     /// The number of the user's actions that the cluster has accepted.
-    pub(crate) moves: usize,
+    pub moves: usize,
 }
 
 /// The saved run of a challenge. Its disks are not persisted, so the page replays this
 /// recording after a reload, and to undo a move.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Debug, Clone, PartialEq, Eq)]
 pub(crate) struct ChallengeRun {
     pub(crate) recording: Vec<u8>,
-    pub(crate) standing: Standing,
+    pub(crate) moves: usize,
+    /// Whether the goal was reached or missed. Only the checker can say why, so it is asked again.
+    pub(crate) is_won: Option<bool>,
+}
+
+/// The moves that an embed passes to a full page which cannot read its storage. They are in the
+/// fragment, as in `#run=…&moves=3`.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub(crate) struct LinkedMoves {
+    pub(crate) recording: Vec<u8>,
+    pub(crate) count: usize,
+}
+
+impl LinkedMoves {
+    pub(crate) fn parse(recording: Vec<u8>, fragment: &str) -> Option<Self> {
+        let count = fragment.split('&').find_map(|pair| pair.strip_prefix("moves="))?;
+        Some(Self { recording, count: count.parse::<u16>().ok()?.into() })
+    }
+
+    pub(crate) fn to_fragment(&self) -> String {
+        format!("{}&moves={}", encode_fragment(&self.recording), self.count)
+    }
 }
 
 impl Session {
@@ -72,11 +96,7 @@ impl Session {
     /// The challenge, as the submission checker needs it. Returns `None` unless it starts from a
     /// file or a recording, which are the only ways to give it a bug.
     pub(crate) fn challenge_task(&self) -> Option<Box<Task>> {
-        let at = self
-            .setup
-            .options
-            .at
-            .map(|at| format!("{}.{:06}", at.get() / 1_000_000, at.get() % 1_000_000));
+        let at = self.setup.options.at.map(time_value);
         let region = self.deferred.region.map(|region| region.get().to_string());
         let query = url_param("at", at.as_deref()) + &url_param("region", region.as_deref());
         let mut task = Task {

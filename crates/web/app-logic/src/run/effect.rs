@@ -1,7 +1,10 @@
 //! The outputs of [`Model::update`](crate::Model::update).
 
 use i18n::Lang;
-use protocol::{ClusterName, RequestId, ToConductor, lesson::ToLesson};
+use protocol::{
+    RequestId, ToConductor,
+    lesson::{Progress, ToLesson},
+};
 use symptoms::Question;
 
 use crate::run::{notices::PageNotice, theme::Theme};
@@ -15,8 +18,8 @@ pub enum Effect {
     StartWorker,
     /// Terminate the conductor's worker.
     StopWorker,
-    /// Set the worker of this cluster aside, and hold back its messages.
-    ParkWorker(ClusterName),
+    /// Set the worker of the user's cluster aside, and hold back its messages.
+    ParkWorker,
     /// Terminate the conductor's worker, and continue with the parked one.
     UnparkWorker,
     /// Terminate the lesson worker, so that it sends nothing more to a conductor.
@@ -40,8 +43,8 @@ pub enum Effect {
     FetchPassages(String),
     /// Fetch the course tests.
     FetchTests,
-    /// Fetch the lesson with this id or URL, and start it at this step.
-    FetchLesson(String, usize),
+    /// Fetch the lesson with this id or URL, and continue it from this progress.
+    FetchLesson(String, Progress),
     /// Fetch the scenario with this id.
     FetchScenario(String),
     /// Fetch a custom file from this URL for the lesson worker.
@@ -60,6 +63,14 @@ pub enum Effect {
     Navigate(String),
     /// Add a history entry with this URL, without reloading.
     PushUrl(String),
+    /// Attach these bytes to the current history entry, for a return to it.
+    SetHistoryState(Vec<u8>),
+    /// Write or remove an entry of the [`Memory`](crate::run::memory::Memory).
+    Store { key: String, value: Option<String> },
+    /// Ask the browser not to evict the site's storage.
+    PersistStorage,
+    /// Open this URL in the tab that *Explore* has opened, or close that tab.
+    FinishExplore(Option<String>),
     /// Save the text of a file in local storage, to be loaded as
     /// [`LOCAL_FILE_URL`](crate::run::url::LOCAL_FILE_URL).
     StoreFile(String),

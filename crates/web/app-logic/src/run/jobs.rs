@@ -1,52 +1,48 @@
-//! The jobs of the replay worker. A job must not change the view after the user has moved on.
+//! The jobs of the replay worker. Each names the displayed run, so it also works while another run
+//! loads. Once the user has moved on, `abandon_jobs` drops its result.
 
-use protocol::{ReplayJob, RequestId, ToConductor};
+use protocol::{JobRun, ReplayJob, RequestId, ToConductor};
 use types::time::VirtualTime;
 
 use crate::run::{Session, SessionChange, backlog::Transition, queries::Purpose};
 
 impl Purpose {
-    /// Whether the request's result will replace the displayed run or time.
-    const fn changes_view(&self) -> bool {
+    /// Whether the request's result will replace the displayed run.
+    pub(super) const fn opens_run(&self) -> bool {
         matches!(self, Self::OpenRun | Self::Moves)
     }
 
     /// Whether the request is a job that the user is waiting for.
     const fn is_job(&self) -> bool {
-        let is_about_moment = matches!(
-            self,
-            Self::Moment
-                | Self::Steps
-                | Self::Crash
-                | Self::Share
-                | Self::Figure
-                | Self::Undo
-                | Self::Copy(_)
-        );
-        self.changes_view() || is_about_moment || matches!(self, Self::Script)
+        self.opens_run()
+            || matches!(
+                self,
+                Self::Moment
+                    | Self::Steps
+                    | Self::Crash
+                    | Self::Share
+                    | Self::Figure
+                    | Self::Undo
+                    | Self::Copy(_)
+                    | Self::Script
+                    | Self::Resume
+            )
     }
 }
 
 impl Session {
-    /// Starts a job on the displayed run. It fails while the replay worker is opening another one.
+    /// Starts a job on the displayed run.
     pub(crate) fn start_job(&mut self, purpose: Purpose, job: ReplayJob) -> RequestId {
         let id = self.queries.add(purpose);
-        if self.loading.is_some() {
-            self.changes.push(SessionChange::JobRefused(id));
-        } else {
-            self.send(ToConductor::Replay { id, job });
-        }
+        let run =
+            self.recording().map_or(JobRun::Cluster, |shown| JobRun::Other(shown.key.request));
+        self.send(ToConductor::Replay { id, run, job });
         id
     }
 
     /// The request id of the most recent replay job that the user is waiting for.
     pub fn pending_job(&self) -> Option<RequestId> {
         self.queries.pending.iter().rfind(|(_, purpose)| purpose.is_job()).map(|(id, _)| *id)
-    }
-
-    /// Whether a pending replay job will replace the displayed run or time when it completes.
-    pub(crate) fn has_pending_view_job(&self) -> bool {
-        self.queries.pending.values().any(Purpose::changes_view)
     }
 
     /// Shows the progress of a script that takes long, or hides it for `None`.
@@ -59,28 +55,28 @@ impl Session {
         }
     }
 
-    /// Cancels all jobs. The page returns to the present if it was waiting for another position, or
-    /// if the displayed recording is being replaced.
+    /// Cancels all jobs. The page returns to the present if it was waiting for another position.
     pub(crate) fn cancel_jobs(&mut self) {
         if self.queries.is_pending(&Purpose::Script) {
             self.send(ToConductor::CancelScript);
         }
-        let loses_position = self.is_seeking() || self.is_replacing_recording();
+        let loses_position = self.is_seeking() && !self.is_opening_run();
         self.terminate_replay_worker();
         if loses_position {
             self.go_live();
         }
+        self.restore_replay_position();
+    }
+
+    /// Later jobs assume that the replay worker is at the displayed moment.
+    pub(super) fn restore_replay_position(&mut self) {
         if let Some(goal) = self.displayed_position() {
-            // The new replay worker has no position yet.
             self.queue_seek(goal, None, Transition::Jump);
         }
     }
 
     pub(super) fn terminate_replay_worker(&mut self) {
         self.send(ToConductor::EndReplay);
-        if self.is_opening_run() {
-            self.send(ToConductor::EndWatch);
-        }
         self.abandon_jobs();
     }
 

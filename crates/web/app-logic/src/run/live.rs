@@ -64,7 +64,7 @@ impl Session {
     /// Replaces the conductor's worker. Whatever it was asked is lost.
     pub(crate) fn restart_worker(&mut self) {
         self.phase = Phase::Booting;
-        self.stop_opening_run();
+        self.loading = None;
         self.queries.pending.clear();
         self.replace_player(None);
         self.changes.push(SessionChange::Live);

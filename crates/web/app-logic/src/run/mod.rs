@@ -6,7 +6,7 @@
 use std::rc::Rc;
 
 use frames::{Frame, permission::Permission};
-use protocol::{RequestId, ToConductor, figure::Panel, scenario::ScenarioFile};
+use protocol::{ToConductor, figure::Panel, scenario::ScenarioFile};
 use types::{id::StoreId, verdict::Violation};
 
 use crate::{
@@ -16,6 +16,7 @@ use crate::{
         backlog::Backlog,
         history::History,
         notices::{PageNotice, ShownNotice},
+        open::Loading,
         opening::{Deferred, Resumed},
         options::Options,
         queries::Queries,
@@ -32,8 +33,10 @@ mod challenge;
 mod content;
 pub(crate) mod effect;
 pub mod history;
+mod id;
 mod jobs;
 mod live;
+pub mod memory;
 pub mod notices;
 mod open;
 pub mod opening;
@@ -57,10 +60,10 @@ pub mod url;
 mod wait;
 mod waypoints;
 
-pub(crate) use self::{challenge::ChallengeRun, player::is_same_instant};
 pub use self::{
     challenge::Standing,
     content::{Content, NamedRun},
+    id::RunId,
     opening::{Opening, Origin},
     phase::Phase,
     player::Player,
@@ -71,6 +74,10 @@ pub use self::{
     storage::Storage,
     wait::{DownloadProblem, DownloadProblemKind},
     waypoints::{Waypoint, WaypointPosition, WaypointText},
+};
+pub(crate) use self::{
+    challenge::{ChallengeRun, LinkedMoves},
+    player::is_same_instant,
 };
 
 /// What the page shows. State that belongs to a mode lives in its variant, so leaving the mode
@@ -103,6 +110,8 @@ pub(crate) enum SessionChange {
     Cluster,
     /// Another run is displayed, or the cluster has started over.
     Run,
+    /// The cluster's [`RunId`] is known. It opens once its saved state has been restored.
+    Identified { take_over: bool },
     /// The cluster has reached the state that the URL asks for.
     Ready,
     /// The saved moves of a challenge cannot be replayed, so the challenge starts over.
@@ -119,8 +128,6 @@ pub(crate) enum SessionChange {
     Panel(Panel),
     /// The jobs that the user was waiting for will not be answered.
     JobsCanceled,
-    /// This job was not started, because another run is loading.
-    JobRefused(RequestId),
 }
 
 /// The cluster that the conductor runs, and what the page displays instead of it or on top of it.
@@ -129,6 +136,8 @@ pub struct Session {
     /// The URL with which the session was opened.
     pub setup: Rc<Setup>,
     pub address: Address,
+    /// `None` until the origin is known, and in an embed that saves nothing.
+    pub(crate) id: Option<RunId>,
     /// The state of the connection to the conductor.
     pub phase: Phase,
     pub storage: Storage,
@@ -157,7 +166,7 @@ pub struct Session {
     pub(crate) pending: Pending,
     pub(crate) time: TimeControl,
     /// The run that the replay worker is loading.
-    loading: Option<Source>,
+    loading: Option<Loading>,
     next_notice: u64,
     pub(crate) effects: Vec<Effect>,
     pub(crate) changes: Vec<SessionChange>,
@@ -166,7 +175,7 @@ pub struct Session {
 impl Session {
     /// The session of a page that has just loaded.
     pub fn new(setup: Setup) -> Self {
-        let Setup { content, run, goal, embed, address, errors, options } = setup.clone();
+        let Setup { content, run, goal, embed, address, errors, options, .. } = setup.clone();
         let Options { at, region, view, .. } = options;
         let deferred = Deferred { run, at, view, region, ..Deferred::default() };
         let mut session = Self { setup: setup.into(), address, goal, deferred, ..Self::default() };

@@ -4,25 +4,21 @@ use frames::Frame;
 use protocol::{Goal, OtherRun, Overview, ReplayError, ToConductor};
 
 use crate::run::{
-    Displayed, NamedRun, Phase, Player, Recording, Resumed, Session, SessionChange, Source,
-    notices::PageNotice, queries::Purpose,
+    Displayed, NamedRun, Phase, Player, Recording, Session, SessionChange, Source,
+    notices::PageNotice, queries::Purpose, recording::RecordingKey,
 };
+
+/// The run that the replay worker is loading.
+#[derive(Debug, Clone, PartialEq)]
+pub(super) struct Loading {
+    source: Source,
+    key: RecordingKey,
+}
 
 impl Session {
     /// Whether another run is loading. The previous one is still displayed.
     pub fn is_opening_run(&self) -> bool {
-        self.queries.is_pending(&Purpose::OpenRun)
-    }
-
-    /// Whether the replay worker has dropped the displayed recording for one that is still loading.
-    pub(crate) fn is_replacing_recording(&self) -> bool {
-        self.is_opening_run() && self.shows_recording()
-    }
-
-    /// Whether a challenge is replaying the user's moves, after a reload or *Undo*. Canceling that
-    /// loses them.
-    pub(crate) fn is_replaying_moves(&self) -> bool {
-        self.resumed == Some(Resumed::Moves) && !self.opening.is_ready()
+        self.queries.pending.values().any(Purpose::opens_run)
     }
 
     /// Loads `run`. Unless it is derived from the displayed run, it opens on top of the user's own
@@ -39,8 +35,8 @@ impl Session {
             self.deferred.run = Some(NamedRun::Run(run));
             return;
         }
-        if self.has_pending_view_job() {
-            self.go_live();
+        if self.is_opening_run() {
+            self.terminate_replay_worker();
         }
         self.stop_playing();
         self.abandon_jobs();
@@ -49,43 +45,43 @@ impl Session {
 
     /// Asks the replay worker for `run`, which then opens in the player.
     pub(crate) fn load_run(&mut self, run: OtherRun, source: Source) {
-        self.loading = Some(source);
-        self.queries.discard(&Purpose::OpenRun);
+        self.stop_opening_run();
         let id = self.queries.add(Purpose::OpenRun);
+        self.loading = Some(Loading { source, key: RecordingKey::new(id, &run) });
         self.send(ToConductor::Watch { id, run });
     }
 
-    /// Stops waiting for another run, and closes the notice that it is loading. Returns its source
-    /// if the replay worker was loading it.
-    pub(super) fn stop_opening_run(&mut self) -> Option<Source> {
+    /// Stops waiting for another run.
+    pub(super) fn stop_opening_run(&mut self) {
         self.queries.discard(&Purpose::OpenRun);
-        self.notices.retain(|notice| notice.what != PageNotice::NoMoment(ReplayError::Loading));
-        self.loading.take()
+        if let Some(Loading { key, .. }) = self.loading.take() {
+            self.send(ToConductor::EndWatch(key.request));
+        }
     }
 
-    /// Displays the run that has loaded, or a notice if that failed.
+    /// Displays the run that has loaded. If that failed, the previous one stays, with a notice.
     pub(crate) fn on_run_opened(&mut self, result: Result<Box<Overview>, ReplayError>) {
-        let Some(source) = self.stop_opening_run() else {
-            return;
-        };
         match result {
-            Ok(overview) => self.show_recording(source, *overview),
+            Ok(overview) => {
+                if let Some(loading) = self.loading.take() {
+                    self.show_recording(loading, *overview);
+                }
+            }
             Err(error) => {
                 self.notify(PageNotice::NoRecording(error));
-                if !self.shows_recording() {
-                    self.send(ToConductor::EndWatch);
-                }
-                self.go_live();
+                self.stop_opening_run();
+                self.restore_replay_position();
             }
         }
     }
 
     /// Opens the player at the recording's `first_waypoint`.
-    fn show_recording(&mut self, source: Source, mut overview: Overview) {
+    fn show_recording(&mut self, Loading { source, key }: Loading, mut overview: Overview) {
+        let request = key.request;
         let opening_frame = overview.opening_frame.take();
         let selection = self.recording().map_or(self.selected, |shown| shown.cluster_selection);
-        let Some(mut recording) = Recording::new(source, overview, selection) else {
-            self.send(ToConductor::EndWatch);
+        let Some(mut recording) = Recording::new(source, key, overview, selection) else {
+            self.send(ToConductor::EndWatch(request));
             return self.go_live();
         };
         // The region that a figure's author had selected may not exist at its first stages.
@@ -97,8 +93,14 @@ impl Session {
         };
         let index = recording.first_waypoint;
         let waypoint = recording.waypoints.get(index).cloned();
+        self.abandon_jobs();
         let resumes = match self.replace_player(None) {
-            Some(previous) => previous.resumes,
+            Some(previous) => {
+                if let Some(closed) = previous.recording {
+                    self.send(ToConductor::EndWatch(closed.key.request));
+                }
+                previous.resumes
+            }
             None => self.pause_cluster(),
         };
         let frame = opening_frame.unwrap_or_else(|| Frame::clone(&newest));

@@ -6,6 +6,7 @@
 //! 1. `on_loaded` starts the conductor's worker, in the role that the origin needs.
 //! 2. `on_hello` asks the worker to open the cluster. If the origin is still a download, that comes
 //!    first, and `on_file`, `on_scenario` or `on_recording` replaces it with the real origin.
+//!    With the origin, the run has an ID, and the model restores what is saved under it.
 //! 3. `on_opened` runs the origin's script or loads its figure. A recording is already replaying.
 //! 4. `on_script_finished` or `finish_figure` ends that, and `start` applies the URL's speed,
 //!    region and pause. The cluster is ready. A lesson prepares its steps itself
@@ -28,7 +29,7 @@ use types::{id::RegionId, settings::Settings, time::VirtualTime};
 use crate::{
     Effect,
     run::{
-        Content, NamedRun, Phase, Session, SessionChange, SharedView, Source, Standing,
+        Content, NamedRun, Phase, RunId, Session, SessionChange, SharedView, Source, Standing,
         notices::PageNotice,
         options::Options,
         queries::Purpose,
@@ -142,7 +143,9 @@ impl Origin {
         match session.setup.content.clone() {
             Content::Cluster | Content::Challenge(None) | Content::Submissions => Self::Cluster,
             Content::Copy => Self::Copy,
-            Content::Lesson(id) => Self::Lesson { id, step: session.setup.options.step },
+            Content::Lesson(id) => {
+                Self::Lesson { id, step: session.setup.options.step.unwrap_or(0) }
+            }
             Content::Challenge(Some(url)) | Content::File(url) => {
                 Self::Download(Effect::FetchFile(url))
             }
@@ -215,7 +218,6 @@ pub(crate) fn on_loaded(session: &mut Session) -> bool {
     }
     if session.address.cluster.as_str() == UNSAVED_COPY {
         // The copy ended with the page that made it.
-        session.effects.push(Effect::ReplaceUrl(session.address.lesson_url(None)));
         session.go_home();
         return false;
     }
@@ -242,6 +244,12 @@ pub(crate) fn on_hello(session: &mut Session) {
 /// Asks the conductor to open the cluster, or else fetches what that needs.
 pub(crate) fn open(session: &mut Session, take_over: bool) {
     session.phase = Phase::Opening;
+    if session.id.is_none() && !matches!(session.origin, Origin::Download(_)) {
+        session.id = RunId::of_cluster(session);
+        if session.id.is_some() {
+            return session.changes.push(SessionChange::Identified { take_over });
+        }
+    }
     show_replay_progress(session);
     if matches!(session.opening, Opening::Starting | Opening::Fetching) {
         session.opening = Opening::Connecting;
@@ -261,6 +269,7 @@ pub(crate) fn open(session: &mut Session, take_over: bool) {
     };
     session.send(ToConductor::Open {
         cluster: session.address.cluster.clone(),
+        former: session.address.former_cluster(),
         settings: session.address.settings,
         take_over,
         is_paused: starts_paused(session),
@@ -275,11 +284,17 @@ fn starts_paused(session: &Session) -> bool {
 }
 
 fn show_replay_progress(session: &mut Session) {
-    let replays = session.origin.is_foreign()
-        || session.origin == Origin::Copy
-        || session.resumed == Some(Resumed::Moves);
-    if replays && !session.is_opening_run() {
-        session.queries.add(Purpose::OpenRun);
+    let purpose = if session.resumed == Some(Resumed::Moves) {
+        // Unlike a run that is loading, only *Cancel* gives this up.
+        session.queries.discard(&Purpose::OpenRun);
+        Purpose::Resume
+    } else if session.origin.is_foreign() || session.origin == Origin::Copy {
+        Purpose::OpenRun
+    } else {
+        return;
+    };
+    if !session.queries.is_pending(&purpose) {
+        session.queries.add(purpose);
     }
 }
 
@@ -302,7 +317,7 @@ pub(crate) fn on_file(session: &mut Session, file: Option<ScenarioFile>) {
         };
         session.file = Some(Rc::new(file));
     } else {
-        session.origin = Origin::Lesson { id: url, step: session.setup.options.step };
+        session.origin = Origin::Lesson { id: url, step: session.setup.options.step.unwrap_or(0) };
     }
     open(session, false);
 }
@@ -359,6 +374,7 @@ pub(crate) fn on_unavailable(session: &mut Session, phase: Phase) {
         return;
     }
     session.address.simulated = Some(true);
+    session.id = None;
     if session.origin == Origin::Copy {
         session.origin = Origin::Cluster;
         session.address.cluster = known_name(DEFAULT_CLUSTER);
@@ -390,6 +406,8 @@ pub(crate) fn on_opened(session: &mut Session) {
 
 /// Starts the cluster after its script, or the recording that it continues, has finished.
 pub(crate) fn on_script_finished(session: &mut Session, result: Result<(), ScriptFailure>) {
+    let was_resuming = session.resumed == Some(Resumed::Moves) && !session.opening.is_ready();
+    session.queries.discard(&Purpose::Resume);
     match (&session.origin, result) {
         // The lesson worker handles the result.
         (Origin::Lesson { .. }, _) => return,
@@ -398,7 +416,7 @@ pub(crate) fn on_script_finished(session: &mut Session, result: Result<(), Scrip
         (_, Ok(())) => {
             session.stop_opening_run();
         }
-        (_, Err(error)) if session.is_replaying_moves() => {
+        (_, Err(error)) if was_resuming => {
             return abandon_moves(session, replay_error(error));
         }
         (origin, Err(error)) if origin.is_foreign() => {
@@ -453,13 +471,13 @@ fn start(session: &mut Session) {
     session.changes.push(SessionChange::Ready);
     let has_moves = session.resumed == Some(Resumed::Moves);
     let saved = session.saved_moves.as_ref().filter(|_| has_moves);
-    session.challenge = saved.map(|run| run.standing).unwrap_or_default();
+    session.challenge = Standing { verdict: None, moves: saved.map_or(0, |run| run.moves) };
 
     let Options { mut is_paused, mut speed, mut until, .. } = session.setup.options;
     let mut region = session.deferred.region;
     if let Some(restored) = session.deferred.restored {
         speed = Some(restored.speed);
-        if session.storage.resumed || has_moves || session.origin == Origin::Copy {
+        if session.storage.resumed || session.is_challenge() || session.origin == Origin::Copy {
             is_paused = restored.is_paused;
             until = None;
             region = Some(restored.region);
@@ -497,7 +515,6 @@ fn start(session: &mut Session) {
 pub(crate) fn reset(session: &mut Session, settings: Settings) {
     session.opening = Opening::Connecting;
     session.address.settings = settings;
-    session.saved_moves = None;
     session.deferred.restored = None;
     let has_url_settings =
         !session.address.url_settings.is_empty() || std::mem::take(&mut session.address.is_new);
@@ -530,7 +547,7 @@ pub(crate) fn continue_embed(session: &mut Session, recording: Vec<u8>) {
 
 /// A store in a recorded run may have crashed the worker, so the cluster opens without that run.
 pub(crate) fn on_worker_exit(session: &mut Session, error: String) {
-    if session.is_replaying_moves() {
+    if session.resumed == Some(Resumed::Moves) && !session.opening.is_ready() {
         return abandon_moves(session, ReplayError::Recording { reason: error });
     }
     if session.origin.is_foreign() && !session.opening.is_ready() {
@@ -545,7 +562,8 @@ pub(crate) fn on_worker_exit(session: &mut Session, error: String) {
     session.effects.push(Effect::StopWorker);
 }
 
-/// Starts the challenge from its beginning, because its saved run cannot be replayed.
+/// Starts the challenge from its beginning, because its saved run cannot be replayed. The browser
+/// keeps that run until the next move.
 fn abandon_moves(session: &mut Session, error: ReplayError) {
     session.saved_moves = None;
     session.deferred.restored = None;

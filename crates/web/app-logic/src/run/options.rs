@@ -18,10 +18,11 @@ use crate::{
 
 /// The parameters for embeds. The element `<raft-playground>` has an attribute for each
 /// (`www/embed.js`).
-pub const PARAMETERS: [&str; 19] = [
+pub const PARAMETERS: [&str; 20] = [
     "allow",
     "at",
     "caption",
+    "cluster",
     "disks",
     "goal",
     "lang",
@@ -90,8 +91,8 @@ const MAX_TEXT_CHARS: usize = 300;
 /// The options in the URL that apply to any content.
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Options {
-    /// The step at which to open a lesson, counted from 0.
-    pub step: usize,
+    /// The step at which to open a lesson, counted from 0. `None` continues where the reader was.
+    pub step: Option<usize>,
     /// The learning path that the lesson belongs to, counted from 0.
     pub path: Option<usize>,
     /// The time at which to open the scenario. `None` uses the scenario's default.
@@ -135,6 +136,11 @@ impl Options {
         }
     }
 
+    /// Whether the URL says where or how a cluster starts.
+    pub(crate) const fn sets_position(&self) -> bool {
+        self.is_paused || self.speed.is_some() || self.until.is_some() || self.region.is_some()
+    }
+
     /// The value of the `show` parameter, or `None` for the default parts.
     #[must_use]
     pub fn show_parameter(&self) -> Option<String> {
@@ -146,9 +152,7 @@ impl Setup {
     /// Parses an embed parameter. Returns `false` if `name` is not one.
     pub(crate) fn parse_option(&mut self, name: &str, text: &str) -> bool {
         match name {
-            "step" => {
-                self.options.step = self.parse(name, text, parse_position, "1, 2, …").unwrap_or(0);
-            }
+            "step" => self.options.step = self.parse(name, text, parse_position, "1, 2, …"),
             "path" => self.options.path = self.parse(name, text, parse_position, "1, 2, …"),
             "at" => {
                 let parse = |text: &str| parse_decimal(text, 6).map(VirtualTime::new);
@@ -212,7 +216,7 @@ impl Setup {
         self.errors.extend(duplicates);
         let is_given = |wanted: &str| names.iter().any(|name| name == wanted);
         let may_have_steps = matches!(self.content, Content::Lesson(_) | Content::File(_));
-        if self.options.step > 0 && !may_have_steps {
+        if self.options.step > Some(0) && !may_have_steps {
             self.errors.push(SetupError::Requires("step", "lesson"));
         }
         if self.options.at.is_some() && !is_given("scenario") {
@@ -303,7 +307,9 @@ mod tests {
     #[test]
     fn listed_parameters_are_recognized() {
         let setup = parse(&PARAMETERS.map(|name| (name, "?")));
-        let is_unknown = |error: &&SetupError| !matches!(error, SetupError::Choice { .. });
+        let is_unknown = |error: &&SetupError| {
+            !matches!(error, SetupError::Choice { .. } | SetupError::Cluster(_))
+        };
         assert_eq!(setup.errors.iter().find(is_unknown), None);
     }
 

@@ -102,6 +102,11 @@ impl Player {
         self.waypoints().iter().position(|waypoint| waypoint.at >= now)
     }
 
+    /// The waypoint of the recording that the player was sent to, and has reached.
+    pub(crate) fn reached_waypoint(&self) -> Option<usize> {
+        Some(self.cursor.filter(|cursor| cursor.has_arrived && !self.has_steps())?.index)
+    }
+
     pub(super) fn previous_waypoint(&self) -> Option<usize> {
         match self.cursor {
             Some(cursor) => cursor.index.checked_sub(1),

@@ -64,13 +64,17 @@ pub enum Purpose {
     Crash,
     /// To open a recording from a file.
     OpenRun,
+    /// To replay the saved moves of a challenge.
+    Resume,
     /// To fetch a scenario file, which the lesson worker then parses.
     File,
     /// To fast-forward through a script.
     Script,
     /// To create a share link for the displayed time.
     Share,
-    /// To save a challenge's run so that it survives a page reload.
+    /// To open what an embed shows in a full page.
+    Explore,
+    /// To save a challenge's moves.
     Autosave,
     /// To fetch the moves of a challenge, and replay them without its bug.
     Moves,
@@ -92,7 +96,8 @@ impl Session {
     /// Sends `query` to the replay worker while the player is open, and to the cluster otherwise.
     pub(crate) fn query(&mut self, purpose: Purpose, query: Query) {
         // The cluster's recording includes its past.
-        if self.is_present() || query == Query::Recording && !self.shows_recording() {
+        let is_about_cluster = query == Query::Recording && !self.shows_recording();
+        if self.is_present() || is_about_cluster || query == Query::Moves {
             let id = self.queries.add(purpose);
             self.send(ToConductor::Query { id, query });
         } else {

@@ -3,20 +3,29 @@
 use std::rc::Rc;
 
 use protocol::{
-    BUILT_IN_SCENARIOS, OtherRun, Overview,
+    BUILT_IN_SCENARIOS, OtherRun, Overview, RequestId,
     course::{CourseRun, CourseTest},
     lesson::{CorrectRun, Text},
+    link::{MAX_LENGTH, encode_fragment},
 };
-use types::{id::StoreId, time::VirtualTime};
+use types::{codec, id::StoreId, time::VirtualTime};
 
 use crate::{
     cluster::stalls::Stalls,
-    run::{RunState, Session, Waypoint, history::History},
+    run::{
+        RunId, RunState, Session, Waypoint,
+        history::History,
+        url::{time_value, url_param},
+    },
 };
+
+/// The size up to which a history entry contains its run, in bytes. Firefox allows 16 MB.
+const MAX_HISTORY_STATE_BYTES: usize = 8 << 20;
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct Recording {
     pub source: Source,
+    pub(crate) key: RecordingKey,
     /// The title that the run's author gave it.
     pub title: Option<Text>,
     pub(crate) begin: VirtualTime,
@@ -26,6 +35,34 @@ pub struct Recording {
     pub(crate) run: RunState,
     /// The store that was selected in the cluster before the recording replaced it.
     pub(super) cluster_selection: Option<StoreId>,
+}
+
+/// The ways to refer to a recording.
+#[derive(Debug, Clone, PartialEq)]
+pub(crate) struct RecordingKey {
+    /// For the replay worker.
+    pub(crate) request: RequestId,
+    pub(crate) id: RunId,
+    /// What follows the URL of the cluster. It is empty for a file that does not fit in a link.
+    pub(crate) url: String,
+    /// The encoded run, unless it is too large. With it, a history entry also reopens what no URL
+    /// can name, such as a dropped file.
+    pub(crate) history_state: Rc<[u8]>,
+}
+
+impl RecordingKey {
+    pub(super) fn new(request: RequestId, run: &OtherRun) -> Self {
+        let url = match run {
+            OtherRun::BuiltIn(id) => url_param("scenario", Some(id)),
+            OtherRun::Bug { bug, .. } => url_param("bug", Some(bug)),
+            OtherRun::Test { test, .. } => url_param("test", Some(&test.name)),
+            OtherRun::Recording(run) if run.len() <= MAX_LENGTH => encode_fragment(run),
+            _ => String::new(),
+        };
+        let state = Some(codec::encode(run)).filter(|run| run.len() <= MAX_HISTORY_STATE_BYTES);
+        let history_state = state.unwrap_or_default().into();
+        Self { request, id: RunId::of_recording(run), url, history_state }
+    }
 }
 
 /// Where a recording comes from. That determines its waypoints, and nothing else about the player.
@@ -75,6 +112,7 @@ impl Recording {
     /// Returns `None` if the overview has no frames.
     pub(crate) fn new(
         mut source: Source,
+        key: RecordingKey,
         mut overview: Overview,
         cluster_selection: Option<StoreId>,
     ) -> Option<Self> {
@@ -114,6 +152,7 @@ impl Recording {
         let run = RunState { newest: Some(Rc::new(newest)), history, violation };
         Some(Self {
             source,
+            key,
             title: overview.stages.title,
             begin,
             waypoints,
@@ -146,6 +185,6 @@ impl Session {
             .waypoints
             .get(recording.first_waypoint)
             .is_some_and(|waypoint| waypoint.at == now);
-        (!is_default).then(|| format!("{}.{:06}", now.get() / 1_000_000, now.get() % 1_000_000))
+        (!is_default).then(|| time_value(now))
     }
 }

@@ -12,13 +12,26 @@ use crate::{
 pub struct Sandbox {
     /// The player on top of the sandbox's cluster.
     pub(super) player: Option<Player>,
-    /// `None` if the page was loaded with the sandbox's URL.
-    home: Option<Box<Home>>,
+    home: Home,
+}
+
+/// The way back to the user's own cluster.
+#[derive(Debug, Clone, PartialEq)]
+enum Home {
+    Parked(Box<Parked>),
+    /// The cluster must be opened, from this URL if the tab has had one.
+    Closed(Option<String>),
+}
+
+impl Default for Home {
+    fn default() -> Self {
+        Self::Closed(None)
+    }
 }
 
 /// The user's own cluster, while a sandbox is displayed.
 #[derive(Debug, Clone, PartialEq)]
-struct Home {
+struct Parked {
     session: Session,
     resumes: bool,
 }
@@ -35,39 +48,39 @@ impl Session {
     }
 
     /// The session of the user's own cluster if it is set aside, and otherwise this one.
-    pub(super) fn home_or_self(&self) -> &Self {
+    pub(crate) fn home_or_self(&self) -> &Self {
         match &self.displayed {
-            Displayed::Sandbox(Sandbox { home: Some(home), .. }) => &home.session,
+            Displayed::Sandbox(Sandbox { home: Home::Parked(home), .. }) => &home.session,
             _ => self,
         }
     }
 
-    /// Starts the sandbox that `url` describes, in place of whatever is displayed.
-    pub(crate) fn open_sandbox(&mut self, url: String) {
-        let mut sandbox = Self::new(Setup::from_query(&url));
+    /// Starts the sandbox that `setup` describes, in place of whatever is displayed.
+    pub(crate) fn open_sandbox(&mut self, setup: Setup) {
+        let mut sandbox = Self::new(setup);
         let home = if let Displayed::Sandbox(previous) = &mut self.displayed {
             self.effects.push(Effect::StopLessonWorker);
-            previous.home.take()
+            std::mem::take(&mut previous.home)
         } else {
             self.park()
         };
         sandbox.displayed = Displayed::Sandbox(Sandbox { player: None, home });
         self.switch_to(sandbox);
-        self.effects.extend([Effect::PushUrl(url), Effect::StartWorker]);
+        self.effects.push(Effect::StartWorker);
     }
 
-    /// Pauses the user's cluster and sets it aside. Returns `None` if it is not open.
-    fn park(&mut self) -> Option<Box<Home>> {
+    /// Pauses the user's cluster and sets it aside.
+    fn park(&mut self) -> Home {
         let resumes = self.resumes_at_home();
         self.set_resumes(false);
         self.go_live();
         if self.phase != Phase::Open {
-            return None;
+            return Home::Closed(Some(self.url()));
         }
         self.pause_cluster();
-        self.effects.push(Effect::ParkWorker(self.address.cluster.clone()));
+        self.effects.push(Effect::ParkWorker);
         let session = Self { effects: Vec::new(), changes: Vec::new(), ..self.clone() };
-        Some(Box::new(Home { session, resumes }))
+        Home::Parked(Box::new(Parked { session, resumes }))
     }
 
     /// Whether the cluster runs when the user returns to it.
@@ -80,30 +93,31 @@ impl Session {
         match &mut self.displayed {
             Displayed::Live | Displayed::Recorded(_) => self.go_live(),
             Displayed::Sandbox(sandbox) => {
-                let home = sandbox.home.take();
+                let home = std::mem::take(&mut sandbox.home);
                 self.leave_sandbox(home);
             }
         }
     }
 
-    /// Makes the way home open the user's cluster anew, because its worker is gone.
-    pub(crate) fn forget_home(&mut self) {
+    /// Sets the URL of the user's cluster, in a page that was loaded with that of a sandbox.
+    pub(crate) fn set_home_url(&mut self, url: Option<String>) {
         if let Displayed::Sandbox(sandbox) = &mut self.displayed {
-            sandbox.home = None;
+            sandbox.home = Home::Closed(url);
         }
     }
 
-    fn leave_sandbox(&mut self, home: Option<Box<Home>>) {
+    fn leave_sandbox(&mut self, home: Home) {
         self.effects.push(Effect::StopLessonWorker);
-        let Some(home) = home else {
-            let url = self.address.lesson_url(None);
-            self.switch_to(Self::new(Setup::from_query(&url)));
-            self.effects.extend([Effect::PushUrl(url), Effect::StartWorker]);
-            return;
+        let home = match home {
+            Home::Parked(home) => home,
+            Home::Closed(url) => {
+                let url = url.unwrap_or_else(|| self.address.lesson_url(None));
+                self.switch_to(Self::new(Setup::from_query(&url)));
+                return self.effects.push(Effect::StartWorker);
+            }
         };
         self.switch_to(home.session);
-        let url = self.address.url(&self.address.named, self.address.settings);
-        self.effects.extend([Effect::PushUrl(url), Effect::UnparkWorker]);
+        self.effects.push(Effect::UnparkWorker);
         if home.resumes {
             self.run(Run::Play);
         }

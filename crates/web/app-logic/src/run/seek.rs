@@ -114,8 +114,6 @@ impl Session {
                 self.set_player_frame(*frame);
             }
             Err(ReplayError::NotFound { .. }) if next.is_some() => {}
-            // The run that is loading will replace this player.
-            Err(ReplayError::Loading) => return self.stop_playing(),
             Err(error) => return self.on_seek_failed(error),
         }
         match next {
@@ -200,7 +198,7 @@ impl Session {
 
     /// Closes the player, and shows the present of the cluster.
     pub(crate) fn go_live(&mut self) {
-        if self.has_pending_view_job() && !self.is_replaying_moves() {
+        if self.is_opening_run() {
             self.terminate_replay_worker();
         }
         if self.shows_figure() {
@@ -211,7 +209,7 @@ impl Session {
         };
         self.changes.push(SessionChange::Live);
         if let Some(recording) = player.recording {
-            self.send(ToConductor::EndWatch);
+            self.send(ToConductor::EndWatch(recording.key.request));
             self.selected = recording.cluster_selection;
             self.ensure_selection();
             self.changes.push(SessionChange::Run);

@@ -1,6 +1,6 @@
 //! Starts and pauses virtual time, and sets its speed.
 
-use frames::until::Until;
+use frames::{Frame, until::Until};
 use protocol::{Run, ToConductor};
 
 use crate::run::{
@@ -35,6 +35,13 @@ struct PendingSpeed {
     running: Option<bool>,
     speed: Option<Speed>,
     is_next_frame_late: bool,
+}
+
+impl TimeControl {
+    /// The speed that the user has chosen for the cluster whose newest frame is `frame`.
+    pub(crate) fn cluster_speed(&self, frame: Option<&Frame>) -> Speed {
+        self.pending.speed.or(frame.map(|frame| Speed::of(&frame.pace))).unwrap_or(Speed::Auto)
+    }
 }
 
 impl Session {
@@ -88,10 +95,7 @@ impl Session {
     pub fn chosen_speed(&self) -> Speed {
         match self.player() {
             Some(player) if player.is_playback() => player.speed,
-            _ => {
-                let reported = self.live.newest.as_ref().map(|frame| Speed::of(&frame.pace));
-                self.time.pending.speed.or(reported).unwrap_or(Speed::Auto)
-            }
+            _ => self.time.cluster_speed(self.live.newest.as_deref()),
         }
     }
 

@@ -8,13 +8,14 @@ use protocol::ClusterName;
 use types::{
     id::RegionId,
     settings::{SettingSpec, Settings},
+    time::VirtualTime,
 };
 
 use crate::{
     Effect,
     features::settings::appearance::{Lang, Theme},
     run::{
-        Content, Origin, Phase, Session,
+        Content, LinkedMoves, Origin, Phase, RunId, Session,
         content::CHALLENGE_CLUSTER,
         notices::PageNotice,
         setup::{
@@ -79,23 +80,38 @@ impl Session {
     /// Updates the URL so that a reload keeps the user's choices. An embed's URL is left unchanged
     /// because it identifies the embed's cluster.
     pub(crate) fn update_url(&mut self) {
-        let Self { setup, address, .. } = &*self;
-        if setup.embed {
-            return;
+        if !self.setup.embed {
+            self.effects.push(Effect::ReplaceUrl(self.url()));
         }
+    }
+
+    /// The URL that names the displayed run.
+    pub(crate) fn url(&self) -> String {
+        let Self { setup, address, .. } = self;
         let cluster = address.url(&address.named, address.settings);
-        let url = match (&setup.content, &self.origin) {
+        let moves = setup.moves.as_ref().map(LinkedMoves::to_fragment).unwrap_or_default();
+        match (&setup.content, &self.origin) {
             (_, Origin::Lesson { id, step }) => {
+                let step = Some(*step).filter(|step| *step > 0);
                 cluster
                     + &url_param("lesson", Some(id))
-                    + &lesson_position(*step, setup.options.path)
+                    + &lesson_position(step, setup.options.path)
             }
-            (Content::Challenge(Some(file)), Origin::Script(_)) => {
-                address.challenge_url(file, self.goal.as_deref())
+            (Content::Challenge(Some(file)), _) => self.challenge_url(address, file) + &moves,
+            (Content::Challenge(None), _) => {
+                cluster + &url_param("goal", self.goal.as_deref()) + &moves
             }
-            _ => cluster,
-        };
-        self.effects.push(Effect::ReplaceUrl(url));
+            _ => {
+                let shown = self.recording().filter(|shown| !shown.source.is_derived());
+                cluster + shown.map_or("", |shown| &shown.key.url)
+            }
+        }
+    }
+
+    /// The URL of the challenge in `file`, with all parameters that are part of its setup.
+    pub(crate) fn challenge_url(&self, address: &Address, file: &str) -> String {
+        let at = self.setup.options.at.map(time_value);
+        address.challenge_url(file, self.setup.goal.as_deref()) + &url_param("at", at.as_deref())
     }
 
     /// Updates a setting in the URL after the user changed it, if the URL names that setting.
@@ -124,7 +140,10 @@ impl Session {
         let is_chosen = self.address.cluster != cluster;
         if is_chosen {
             self.address.named = cluster.clone();
-            self.address.cluster = cluster;
+            self.address.cluster = cluster.clone();
+            if let Some(RunId::Cluster(name)) = &mut self.id {
+                *name = cluster;
+            }
         }
         let is_created = self.address.is_new && !self.storage.resumed;
         self.address.is_new &= !is_created;
@@ -200,26 +219,42 @@ pub(crate) fn url_param(name: &str, value: Option<&str>) -> String {
     text
 }
 
+/// The value of the parameter `at`, in seconds.
+pub(crate) fn time_value(at: VirtualTime) -> String {
+    format!("{}.{:06}", at.get() / 1_000_000, at.get() % 1_000_000)
+}
+
 /// The parameters that open a lesson at `step`, on a learning path. Both count from 0.
-pub(crate) fn lesson_position(step: usize, path: Option<usize>) -> String {
+pub(crate) fn lesson_position(step: Option<usize>, path: Option<usize>) -> String {
     let number = |index: usize| index.saturating_add(1).to_string();
-    let step = Some(step).filter(|step| *step > 0).map(number);
+    let step = step.map(number);
     url_param("step", step.as_deref()) + &url_param("path", path.map(number).as_deref())
 }
 
 impl Address {
-    /// The cluster to open. An embed's name includes a hash of the settings, so that it does not
+    pub(crate) fn of_full_page(lang: Option<Lang>, theme: Option<Theme>, hooks: bool) -> Self {
+        Self { hooks, lang, theme, ..Self::default() }
+    }
+
+    /// The cluster to open. An embed's name is a hash of its name and settings, so that it does not
     /// collide with the clusters of full pages or of embeds with other settings.
     pub(super) fn resolve_cluster(&self) -> ClusterName {
+        if self.former_cluster().is_none() {
+            return self.named.clone();
+        }
+        // An iframe without a name must not continue to write under the former one.
+        let name = Some(self.named.as_str()).filter(|name| *name != DEFAULT_CLUSTER);
+        hashed_name(EMBED_PREFIX, &url(name.unwrap_or_default(), self.settings))
+    }
+
+    /// The name under which engines 25 and 26 saved all embeds with these settings.
+    pub(super) fn former_cluster(&self) -> Option<ClusterName> {
         // The conductor generates `embed-2` and so on. Any other name may be a user's cluster.
         let is_chosen = self.named.as_str().split_once('-').is_some_and(|(prefix, number)| {
             prefix == EMBED_PREFIX && number.parse::<u32>().is_ok()
         });
-        if self.embed && !is_chosen {
-            hashed_name(EMBED_PREFIX, &url(self.named.as_str(), self.settings))
-        } else {
-            self.named.clone()
-        }
+        let name = || hashed_name(EMBED_PREFIX, &url(DEFAULT_CLUSTER, self.settings));
+        (self.embed && !is_chosen).then(name)
     }
 
     /// The name prefix for new clusters that are copied from a past state on this page.
@@ -308,7 +343,7 @@ impl Address {
     /// The URL of a lesson as part of the learning path with the 0-based index `path`.
     #[must_use]
     pub fn lesson_url_on_path(&self, lesson: &str, path: Option<usize>) -> String {
-        self.lesson_url(Some(lesson)) + &lesson_position(0, path)
+        self.lesson_url(Some(lesson)) + &lesson_position(None, path)
     }
 
     /// The URL of *Run your own Raft*. That page reads the saved language and theme itself, so only

@@ -1,16 +1,12 @@
 //! Performs the effects that the model's update function returns.
 
-use app_logic::{
-    Effect, Event, Model,
-    features::embed::host,
-    run::{NamedRun, opens_sandbox, setup::Setup},
-};
+use app_logic::{Effect, Event, Model, features::embed::host};
 use gloo_timers::{callback::Timeout, future::TimeoutFuture};
 use protocol::FetchError;
 use ui::{browser, files::download_bytes};
 use yew::platform::spawn_local;
 
-use super::{Input, Parked, Runtime, preferences};
+use super::{Input, Runtime, memory, preferences};
 use crate::{
     app::translator,
     features::{notices::notice_text, timeline::picture},
@@ -31,13 +27,13 @@ impl Runtime {
         match effect {
             Effect::StartWorker => self.conductor.start(self.shared.read(Model::worker_role)),
             Effect::StopWorker => self.conductor.stop(),
-            Effect::ParkWorker(cluster) => {
+            Effect::ParkWorker => {
                 self.request_frame();
-                self.parked = Some(Parked { cluster, conductor: self.conductor.park() });
+                self.parked = Some(self.conductor.park());
             }
             Effect::UnparkWorker => {
                 if let Some(parked) = self.parked.take() {
-                    self.conductor = parked.conductor;
+                    self.conductor = parked;
                     self.conductor.unpark();
                 }
             }
@@ -61,7 +57,7 @@ impl Runtime {
             Effect::FetchLessons => self.fetch_lesson_list(),
             Effect::FetchPassages(id) => self.fetch_passages(id),
             Effect::FetchTests => self.fetch_course_tests(),
-            Effect::FetchLesson(id, step) => self.fetch_lesson(id, step),
+            Effect::FetchLesson(id, progress) => self.fetch_lesson(id, progress),
             Effect::FetchFile(url) => self.fetch_custom_file(url),
             Effect::FetchScenario(id) => self.spawn_task(async move {
                 let text = files::fetch_text(&format!("scenarios/figures/{id}.toml")).await;
@@ -82,11 +78,15 @@ impl Runtime {
             // The browser can refuse each of these in a sandboxed frame.
             Effect::Reload => drop(browser::window().location().reload()),
             Effect::Navigate(url) => drop(browser::window().location().assign(&url)),
-            Effect::PushUrl(url) => push_url(&url),
+            Effect::PushUrl(url) => browser::push_url(&url),
+            Effect::SetHistoryState(state) => memory::set_history_state(&state),
+            Effect::FinishExplore(url) => links::finish_tab(url.as_deref()),
             Effect::ReplaceUrl(url) => browser::replace_url(&url),
             Effect::Save { name, bytes } => drop(download_bytes(&name, &bytes)),
             Effect::Picture(picture) => picture::download(picture),
 
+            Effect::Store { key, value } => self.store(key, value.as_deref()),
+            Effect::PersistStorage => memory::ask_for_persistence(),
             Effect::Theme(theme) => preferences::THEME.save(theme.name()),
             Effect::Lang(lang) => preferences::LANGUAGE.save(lang.tag()),
             Effect::Letters(is_on) => preferences::LETTER_SHORTCUTS.save_flag(is_on),
@@ -99,6 +99,12 @@ impl Runtime {
     pub(super) fn spawn_task(&self, task: impl Future<Output = Input> + 'static) {
         let inputs = self.inputs.clone();
         spawn_local(async move { inputs.emit(task.await) });
+    }
+
+    fn store(&self, key: String, value: Option<&str>) {
+        if !memory::store(&key, value) {
+            self.inputs.emit(Input::Event(Event::NotStored(key)));
+        }
     }
 
     fn post_to_host(&self, message: &str) {
@@ -115,13 +121,4 @@ async fn fetch_recording(url: String) -> Input {
         Err(error) => Err(FetchError::Request(error.to_string())),
     };
     Input::Event(Event::Recording(result))
-}
-
-/// Adds a history entry for entering or leaving a sandbox, unless the browser's Back button has
-/// already left it. An entry that only led to the sandbox, such as a file's URL, is replaced.
-fn push_url(url: &str) {
-    let current = browser::window().location().search().unwrap_or_default();
-    let is_redirect = matches!(Setup::from_query(&current).run, Some(NamedRun::File(_)));
-    let adds_entry = opens_sandbox(&current) || opens_sandbox(url) && !is_redirect;
-    if adds_entry { browser::push_url(url) } else { browser::replace_url(url) }
 }

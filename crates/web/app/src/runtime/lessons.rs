@@ -10,7 +10,7 @@ use app_logic::{
 use js_sys::{ArrayBuffer, Uint8Array};
 use protocol::{
     ToConductor, WorkerError,
-    lesson::{FromLesson, ToLesson},
+    lesson::{FromLesson, Progress, ToLesson},
 };
 
 use super::{Input, Runtime, preferences};
@@ -55,18 +55,18 @@ impl Runtime {
         }
     }
 
-    /// Opens the lesson with this ID or URL at `step`.
-    pub(super) fn fetch_lesson(&mut self, id: String, step: usize) {
+    /// Opens the lesson with this ID or URL from `progress`.
+    pub(super) fn fetch_lesson(&mut self, id: String, progress: Progress) {
         self.connect_lesson_to_conductor();
         self.spawn_task(async move {
             if !is_custom_file(&id) {
                 let file = format!("lessons/{id}.toml");
                 let text = fetch_built_in(&file).await;
-                return Input::ToLesson(ToLesson::Open { file, text, step });
+                return Input::ToLesson(ToLesson::Open { file, text, progress });
             }
             let text = fetch_custom(&id).await.unwrap_or_default();
             let file = if id == LOCAL_FILE_URL { "the file".to_owned() } else { id };
-            Input::ToLesson(ToLesson::Open { file, text, step })
+            Input::ToLesson(ToLesson::Open { file, text, progress })
         });
     }
 

@@ -8,22 +8,18 @@ mod effects;
 mod frame_clock;
 mod host;
 mod lessons;
+mod memory;
 mod preferences;
 pub mod test_hooks;
-mod view_state;
 pub mod worker;
 
-use app_logic::{
-    Effect, Event, Msg,
-    features::playback::PlayerMsg,
-    run::{Displayed, opens_sandbox, setup::Setup},
-};
+use app_logic::{Effect, Event, Msg};
 use futures_channel::mpsc;
 use futures_util::StreamExt;
 use gloo_events::{EventListener, EventListenerOptions};
 use gloo_timers::callback::Timeout;
 use protocol::{
-    ClusterName, FromConductor, ToConductor,
+    FromConductor, ToConductor,
     lesson::{FromLesson, ToLesson},
 };
 use ui::{browser, hooks::REDUCED_MOTION_QUERY};
@@ -53,13 +49,6 @@ enum Input {
     ToConductor(Vec<u8>),
     /// An encoded message for the conductor of a lesson, from the lesson worker.
     ToLessonConductor(Vec<u8>),
-    /// The user has pressed the browser's Back or Forward button.
-    HistoryChanged,
-}
-
-struct Parked {
-    cluster: ClusterName,
-    conductor: Conductor,
 }
 
 /// Owns the workers and the timers.
@@ -68,14 +57,14 @@ pub struct Runtime {
     inputs: Callback<Input>,
     conductor: Conductor,
     /// The conductor of the user's cluster, while a sandbox has its own.
-    parked: Option<Parked>,
+    parked: Option<Conductor>,
     frames: FrameClock,
     playhead_timer: Option<Timeout>,
     finder: LazyWorker<symptoms::Question, symptoms::Answer>,
     lesson: LazyWorker<ToLesson, FromLesson>,
     /// The host page, if this page is an embed.
     host: Option<HostWindow>,
-    _listeners: [EventListener; 4],
+    _listeners: [EventListener; 5],
     _download_listener: EventListener,
     _unload_guard: EventListener,
     _motion_listener: Option<EventListener>,
@@ -132,7 +121,6 @@ impl Runtime {
             Input::ToLessonConductor(_)
                 if !self.conductor.is_simulated()
                     || self.shared.read(|model| model.session.origin.lesson().is_none()) => {}
-            Input::HistoryChanged => self.on_history_change(),
             Input::ToConductor(bytes) | Input::ToLessonConductor(bytes) => {
                 self.conductor.send_bytes(&bytes);
                 self.request_frame();
@@ -167,31 +155,12 @@ impl Runtime {
             },
             Event::Finder(_) => self.finder.on_response(),
             Event::Lesson(FromLesson::Refused(reason)) => browser::warn(reason),
-            Event::PageHide => {
-                self.shared.read(view_state::save);
-                self.parked = None;
-            }
+            Event::PageHide => self.parked = None,
             _ => {}
         }
     }
 
-    /// Only opening and leaving a sandbox add history entries. The URL says all about a sandbox,
-    /// so a reload shows it. The user's cluster is still in memory.
-    fn on_history_change(&mut self) {
-        let url = browser::window().location().search().unwrap_or_default();
-        let cluster = Setup::from_query(&url).address.cluster;
-        let is_in_sandbox =
-            self.shared.read(|model| matches!(model.session.displayed(), Displayed::Sandbox(_)));
-        if is_in_sandbox && self.parked.as_ref().is_some_and(|parked| parked.cluster == cluster) {
-            self.on_event(Event::Msg(PlayerMsg::GoHome.into()));
-        } else if is_in_sandbox || opens_sandbox(&url) {
-            self.perform_all(vec![Effect::Reload]);
-        }
-    }
-
     fn on_visibility_change(&mut self) {
-        // The browser may discard a hidden tab without a `pagehide` event.
-        self.shared.read(view_state::save);
         self.request_frame();
         self.conductor.send(&ToConductor::Visible(!browser::document().hidden()));
         self.on_event(motion_event());
@@ -230,7 +199,7 @@ fn listen_to_motion_preference(events: Callback<Event>) -> Option<EventListener>
     Some(EventListener::new(&query, "change", move |_| events.emit(motion_event())))
 }
 
-fn listen_to_page_lifecycle(inputs: &Callback<Input>) -> [EventListener; 4] {
+fn listen_to_page_lifecycle(inputs: &Callback<Input>) -> [EventListener; 5] {
     let window = browser::window();
     let onhistory = inputs.clone();
     let (onvisibility, onhide, onshow) = (inputs.clone(), inputs.clone(), inputs.clone());
@@ -238,7 +207,10 @@ fn listen_to_page_lifecycle(inputs: &Callback<Input>) -> [EventListener; 4] {
         EventListener::new(&browser::document(), "visibilitychange", move |_| {
             onvisibility.emit(Input::VisibilityChanged);
         }),
-        EventListener::new(&window, "popstate", move |_| onhistory.emit(Input::HistoryChanged)),
+        EventListener::new(&window, "popstate", move |_| {
+            onhistory.emit(Input::Event(Event::Navigated(Box::new(memory::history_entry()))));
+        }),
+        memory::listen_to_other_tabs(inputs.reform(Input::Event)),
         EventListener::new(&window, "pagehide", move |_| {
             onhide.emit(Input::Event(Event::PageHide));
         }),

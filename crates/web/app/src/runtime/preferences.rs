@@ -3,12 +3,11 @@
 use app_logic::{
     Model,
     features::settings::appearance::{Appearance, Theme},
-    model::Preferences,
-    run::setup::Setup,
+    model::{HistoryEntry, Preferences},
 };
-use ui::{browser, storage};
+use ui::storage;
 
-use super::view_state;
+use super::memory;
 
 /// A key in local storage.
 pub(super) struct Preference(&'static str);
@@ -40,26 +39,19 @@ impl Preference {
 /// The model of a page that has just loaded. The URL takes precedence over saved preferences.
 #[must_use]
 pub fn initial_model() -> Model {
-    let setup = parse_url();
+    let HistoryEntry { setup, state: history_state } = memory::history_entry();
     // An embed must match its host page, and most pages are light whatever the reader prefers.
     let preferred =
         || if setup.embed { Some(Theme::Light) } else { Theme::from_name(&THEME.load()?) };
     let theme = setup.address.theme.or_else(preferred).unwrap_or_default();
     let lang = setup.address.lang.unwrap_or_else(storage::preferred_language);
-    let is_embed = setup.embed;
     // Tests see the guide only if they ask for it.
     let shows_guide =
         setup.options.welcome.unwrap_or_else(|| !setup.address.hooks && GUIDE.load_flag(true));
 
     let appearance = Appearance { theme, lang, letters: LETTER_SHORTCUTS.load_flag(true) };
-    let mut model = Model::new(setup, Preferences { appearance, shows_guide });
-    if let Some(saved) = view_state::load(is_embed) {
-        model.restore_view_state(saved);
-    }
-    model
-}
-
-fn parse_url() -> Setup {
-    let location = browser::window().location();
-    Setup::from_url(&location.search().unwrap_or_default(), &location.hash().unwrap_or_default())
+    Model::new(
+        setup,
+        Preferences { appearance, shows_guide, memory: memory::load(), history_state },
+    )
 }

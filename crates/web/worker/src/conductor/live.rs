@@ -201,13 +201,10 @@ impl Live {
             ToConductor::Act { id, action } => self.on_user_action(id, action),
             ToConductor::Run(run) => self.apply_run_command(run),
             ToConductor::Query { id, query } => self.on_query(id, query),
-            ToConductor::Replay { id, job } => self.replay.enqueue(id, job),
+            ToConductor::Replay { id, run, job } => self.replay.submit(id, run, job),
             ToConductor::EndReplay => self.replay.terminate("it was canceled"),
-            ToConductor::Watch { id, run } => {
-                self.replay.refuse_queued_jobs();
-                self.replay.open_other_run(id, run);
-            }
-            ToConductor::EndWatch => self.replay.close_other_run(),
+            ToConductor::Watch { id, run } => self.replay.open_other_run(id, run),
+            ToConductor::EndWatch(id) => self.replay.close_other_run(id),
             ToConductor::Hook(Hook::BusyReplay { ms }) => {
                 self.replay.send(&ToReplay::BusyLoop { ms });
             }

@@ -152,12 +152,14 @@ impl ConductorWorker {
             (Phase::Live(live), message) => live.on_message(message),
             (
                 Phase::Waiting,
-                ToConductor::Open { cluster, settings, take_over, is_paused, recording },
+                ToConductor::Open { cluster, former, settings, take_over, is_paused, recording },
             ) => {
                 *phase = Phase::opening(is_paused);
                 self.recording.replace(recording.map(Rc::from));
                 let host = Rc::clone(self);
-                spawn_local(async move { host.open_cluster(cluster, settings, take_over).await });
+                spawn_local(async move {
+                    host.open_cluster(cluster, former, settings, take_over).await;
+                });
             }
             (Phase::Failed(handle), ToConductor::Query { id, query }) => {
                 queries::answer_later(id, queries::query_saved_data(Rc::clone(handle), query));

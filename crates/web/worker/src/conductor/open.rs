@@ -26,8 +26,8 @@ use crate::{
     disk::{Disk, DiskError},
     locks::{self, Lock, LockError, LockMode},
     stored_clusters::{
-        ClusterData, Import, Leftovers, Source, claim_unused_name, find_leftovers, find_source,
-        import, list_stores, lock_disk, orphans_error, wipe_all_disks,
+        ClusterData, Import, Leftovers, Source, adopt, claim_unused_name, find_leftovers,
+        find_source, import, list_stores, lock_disk, orphans_error, wipe_all_disks,
     },
 };
 
@@ -157,10 +157,11 @@ impl ConductorWorker {
     pub(super) async fn open_cluster(
         self: &Rc<Self>,
         cluster: ClusterName,
+        former: Option<ClusterName>,
         settings: Settings,
         take_over: bool,
     ) {
-        if let Err(error) = self.try_open_cluster(cluster, settings, take_over).await {
+        if let Err(error) = self.try_open_cluster(cluster, former, settings, take_over).await {
             self.phase.replace(Phase::Waiting);
             match error {
                 ClaimError::OpenElsewhere => PAGE.send(&FromConductor::OpenElsewhere),
@@ -172,6 +173,7 @@ impl ConductorWorker {
     async fn try_open_cluster(
         self: &Rc<Self>,
         requested: ClusterName,
+        former: Option<ClusterName>,
         settings: Settings,
         take_over: bool,
     ) -> Result<(), ClaimError> {
@@ -194,17 +196,22 @@ impl ConductorWorker {
             }
             source => source?,
         };
-        if cluster.engine().is_some() {
+        let imported = if cluster.engine().is_some() {
             let lock = self.lock_cluster(&cluster, take_over).await.map_err(OpenError::from)?;
             let _lock = lock.ok_or(ClaimError::OpenElsewhere)?;
-            match import(&cluster).await? {
-                Import::Saved(imported) => cluster = imported,
-                Import::StorageFull(data) => {
-                    let disks = memory_fallback(&DiskError::Full);
-                    self.open_data(Rc::new(ClusterHandle::without_db(&requested, disks)), *data)
-                        .await;
-                    return Ok(());
-                }
+            Some(import(&cluster, cluster.without_engine()).await?)
+        } else if let Some(former) = former {
+            adopt(&former, &cluster).await?
+        } else {
+            None
+        };
+        match imported {
+            None => {}
+            Some(Import::Saved(imported)) => cluster = imported,
+            Some(Import::StorageFull(data)) => {
+                let disks = memory_fallback(&DiskError::Full);
+                self.open_data(Rc::new(ClusterHandle::without_db(&requested, disks)), *data).await;
+                return Ok(());
             }
         }
         let handle = Rc::new(self.claim_cluster(&cluster, take_over).await?);

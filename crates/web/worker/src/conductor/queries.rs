@@ -5,7 +5,7 @@ use std::{
     rc::Rc,
 };
 
-use cluster::Server;
+use cluster::{Recording, Server};
 use protocol::{
     Answer, DiskKind, FromConductor, Hashes, Query, QueryError, RequestId, StoreHash, storage,
 };
@@ -132,6 +132,7 @@ impl Live {
             Query::Rows(store) => self.query_rows(id, store),
             Query::Hashes => self.queries.queued.push_back(id),
             Query::Recording => self.query_recording(id),
+            Query::Moves => self.query_moves(id),
             Query::Disks => self.query_disks(id),
         }
     }
@@ -212,6 +213,16 @@ impl Live {
                 let used = (!live.full_writers.is_empty()).then_some(used);
                 PAGE.send(&FromConductor::StorageFull(used));
             });
+        });
+    }
+
+    fn query_moves(&mut self, id: RequestId) {
+        let recording = self.read_recording();
+        answer_later(id, async {
+            let recording = Recording::decode(&recording.await?).map_err(|error| {
+                DiskError::Refused { what: "read the recording", reason: error.to_string() }
+            })?;
+            Ok(Answer::Recording(recording.encode()))
         });
     }
 

@@ -2,14 +2,14 @@
 //! at any time, and never blocks the cluster.
 
 use std::{
-    collections::{BTreeSet, VecDeque},
+    collections::{BTreeMap, BTreeSet, VecDeque},
     rc::Weak,
 };
 
 use bytes::Bytes;
 use cluster::{History, HistoryEvent, UI_CLIENT};
 use port::Client;
-use protocol::{FromConductor, OtherRun, ReplayError, ReplayJob, RequestId};
+use protocol::{FromConductor, JobRun, OtherRun, ReplayError, ReplayJob, RequestId};
 use types::{
     time::VirtualTime,
     verdict::{HistoryCheck, HistoryVerdict},
@@ -57,8 +57,10 @@ pub(super) struct ReplayWorker {
     is_simulated: bool,
     running: Option<Client<ToReplay, FromReplay>>,
     recording: Loaded,
-    /// The run displayed instead of this cluster, if any. A restarted worker reopens it.
-    file: Option<OtherRun>,
+    /// The runs that the page has loaded besides this cluster. A restarted worker reopens them.
+    others: BTreeMap<RequestId, OtherRun>,
+    /// Those of `others` that the running worker has.
+    loaded_others: BTreeSet<RequestId>,
     /// The time of the first call to [`Self::catch_up_if_due`].
     running_since: Option<VirtualTime>,
     /// When the worker should next replay newly recorded events, in real microseconds.
@@ -67,7 +69,7 @@ pub(super) struct ReplayWorker {
     recent_events: usize,
     /// Number of history events in the earlier intervals that the worker has not followed.
     backlog_events: usize,
-    /// Jobs waiting for the recording, which can only be read between rounds.
+    /// Jobs waiting for this cluster's recording, which can only be read between rounds.
     queued: VecDeque<(RequestId, ReplayJob)>,
     jobs: BTreeSet<RequestId>,
     /// The last checker state saved by a worker. A restarted worker resumes from it.
@@ -89,7 +91,7 @@ pub(super) struct ReplayWorker {
     check: HistoryCheck,
 }
 
-/// The recording that the worker has loaded.
+/// How much of this cluster's recording the worker has.
 #[derive(Debug, PartialEq, Eq, Default)]
 enum Loaded {
     #[default]
@@ -98,8 +100,6 @@ enum Loaded {
     Reading(NewChunks),
     /// This cluster's recording, except for the chunks that have not been sent to the worker yet.
     Own(NewChunks),
-    /// A run other than this cluster's, such as a file, a share link, a scenario or a bug demo.
-    File,
 }
 
 /// Chunks of this cluster's recording not yet sent to the worker.
@@ -146,9 +146,19 @@ impl ReplayWorker {
         check
     }
 
-    /// Queues a job.
-    pub(super) fn enqueue(&mut self, id: RequestId, job: ReplayJob) {
-        self.queued.push_back((id, job));
+    /// Starts a job, or queues it if it needs this cluster's recording.
+    pub(super) fn submit(&mut self, id: RequestId, run: JobRun, job: ReplayJob) {
+        let JobRun::Other(other) = run else {
+            return self.queued.push_back((id, job));
+        };
+        if let Some(source) = self.others.get(&other)
+            && self.loaded_others.insert(other)
+        {
+            let open = ReplayJob::Open(source.clone());
+            self.send_job(FOLLOW_REQUEST_ID, run, open, JobRecording::Known);
+        }
+        self.jobs.insert(id);
+        self.send_job(id, run, job, JobRecording::Known);
     }
 
     /// Periodically queues a job that replays newly recorded events, so that seeks can start from a
@@ -161,8 +171,8 @@ impl ReplayWorker {
         let has_worker = self.running.is_some() || (is_long_run && self.failures == 0);
         let can_follow = match self.recording {
             Loaded::Own(_) => true,
-            Loaded::None => !self.is_simulated && has_worker && self.file.is_none(),
-            Loaded::Reading(_) | Loaded::File => false,
+            Loaded::None => !self.is_simulated && has_worker,
+            Loaded::Reading(_) => false,
         };
         let is_idle = self.jobs.is_empty() && self.queued.is_empty();
         if can_follow && is_idle && real_us >= self.follow_us {
@@ -171,31 +181,24 @@ impl ReplayWorker {
             self.backlog_events = self.backlog_events.saturating_add(recent);
             if recent <= MAX_FOLLOWED_EVENTS && self.backlog_events <= MAX_BACKLOG_EVENTS {
                 self.backlog_events = 0;
-                self.enqueue(FOLLOW_REQUEST_ID, ReplayJob::Follow);
+                self.submit(FOLLOW_REQUEST_ID, JobRun::Cluster, ReplayJob::Follow);
             }
-        }
-    }
-
-    /// Fails the jobs that have not started, which would otherwise work on the next run.
-    pub(super) fn refuse_queued_jobs(&mut self) {
-        for (id, _) in std::mem::take(&mut self.queued) {
-            send_replay_error(id, ReplayError::Loading);
         }
     }
 
     /// Loads a run other than this cluster's into the worker, such as a file, a scenario or a bug
     /// demo.
     pub(super) fn open_other_run(&mut self, id: RequestId, run: OtherRun) {
-        self.jobs.insert(id);
-        self.file = Some(run.clone());
-        self.recording = Loaded::File;
-        self.send_job(id, ReplayJob::Open(run), JobRecording::Known);
+        self.submit(id, JobRun::Other(id), ReplayJob::Open(run.clone()));
+        self.others.insert(id, run);
+        self.loaded_others.insert(id);
     }
 
-    /// Switches the worker back to this cluster's recording.
-    pub(super) fn close_other_run(&mut self) {
-        self.file = None;
-        self.recording = Loaded::None;
+    pub(super) fn close_other_run(&mut self, id: RequestId) {
+        self.others.remove(&id);
+        if self.loaded_others.remove(&id) {
+            self.send(&ToReplay::Close(JobRun::Other(id)));
+        }
     }
 
     /// Buffers a new chunk of this cluster's recording for the worker. Does nothing unless the
@@ -212,7 +215,7 @@ impl ReplayWorker {
 
     /// Returns whether jobs can start without reading this cluster's recording.
     pub(super) const fn has_recording(&self) -> bool {
-        matches!(self.recording, Loaded::Own(_) | Loaded::File) || self.file.is_some()
+        matches!(self.recording, Loaded::Own(_))
     }
 
     /// Marks this cluster's recording as being read, up to but excluding chunk `next`.
@@ -232,16 +235,11 @@ impl ReplayWorker {
 
     /// Starts a job on the worker's loaded recording, sending any new chunks with it.
     pub(super) fn begin_job(&mut self, id: RequestId, job: ReplayJob) {
-        if self.recording == Loaded::None
-            && let Some(run) = self.file.clone()
-        {
-            self.open_other_run(FOLLOW_REQUEST_ID, run);
-        }
         let recording = match &mut self.recording {
             Loaded::Own(new) => new.take_update(),
             _ => JobRecording::Known,
         };
-        self.send_job(id, job, recording);
+        self.send_job(id, JobRun::Cluster, job, recording);
     }
 
     /// Starts a job after this cluster's recording has been read.
@@ -256,18 +254,18 @@ impl ReplayWorker {
         match std::mem::replace(&mut self.recording, Loaded::None) {
             Loaded::Reading(new) if is_wanted => {
                 self.recording = Loaded::Own(new);
-                self.send_job(id, job, JobRecording::Other(recording));
+                self.send_job(id, JobRun::Cluster, job, JobRecording::Other(recording));
             }
             Loaded::Reading(_) => {}
             other => {
                 self.recording = other;
-                self.fail_job(id, "another run was opened in the meantime".to_owned());
+                self.fail_job(id, "the worker was restarted in the meantime".to_owned());
             }
         }
     }
 
-    fn send_job(&mut self, id: RequestId, job: ReplayJob, recording: JobRecording) {
-        self.send(&ToReplay::Job { id, job, recording });
+    fn send_job(&mut self, id: RequestId, run: JobRun, job: ReplayJob, recording: JobRecording) {
+        self.send(&ToReplay::Job { id, run, job, recording });
     }
 
     /// Fails a job whose recording cannot be read.
@@ -316,6 +314,7 @@ impl ReplayWorker {
     /// Terminates the worker and fails its jobs. A new worker is started on demand.
     pub(super) fn terminate(&mut self, reason: &str) {
         self.running = None;
+        self.loaded_others.clear();
         self.recording = Loaded::None;
         self.checked_count = 0;
         self.is_checking = false;

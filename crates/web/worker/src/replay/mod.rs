@@ -3,11 +3,11 @@
 
 mod job;
 
-use std::cell::Cell;
+use std::{cell::Cell, collections::BTreeMap};
 
 use cluster::{HistoryChecker, HistoryEvent, replay::Playback};
 use js_sys::{ArrayBuffer, WebAssembly::Memory};
-use protocol::{COPY_PREFIX, ReplayError, ReplayJob, ReplayResult};
+use protocol::{COPY_PREFIX, JobRun, ReplayError, ReplayJob, ReplayResult};
 use types::{codec, time::VirtualTime};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
@@ -32,6 +32,9 @@ const REPORT_INTERVAL_US: u64 = 200_000;
 
 const CONDUCTOR: port::Server<ToReplay, FromReplay> = port::Server::NEW;
 
+/// The runs that jobs are about. A run is `None` until its recording has been read.
+type Runs = BTreeMap<JobRun, Option<Playback>>;
+
 thread_local! {
     /// Number of events to check before the checker state is saved again.
     static EVENTS_UNTIL_CHECKPOINT: Cell<usize> = const { Cell::new(MIN_CHECKPOINT_EVENTS) };
@@ -51,33 +54,34 @@ fn report_progress(now: VirtualTime) {
 pub(crate) fn run() {
     port::set_panic_hook(port::report_failure);
     let mut checker = HistoryChecker::new(true);
-    let mut playback = None;
+    let mut runs = Runs::new();
     let mut memory_limit = u32::MAX;
     CONDUCTOR.serve(move |message| {
         if let ToReplay::Begin { max_memory, .. } = message {
             memory_limit = max_memory;
         }
-        on_message(message, &mut checker, &mut playback);
-        enforce_memory_limit(&mut memory_limit, &mut playback);
+        on_message(message, &mut checker, &mut runs);
+        enforce_memory_limit(&mut memory_limit, &mut runs);
     });
 }
 
 /// Evicts half of the keyframes if memory exceeds `limit`, then raises the limit to 25% above the
 /// current size. WebAssembly memory never shrinks, but freed memory is reused.
-fn enforce_memory_limit(limit: &mut u32, playback: &mut Option<Playback>) {
+fn enforce_memory_limit(limit: &mut u32, runs: &mut Runs) {
     let memory: Memory = wasm_bindgen::memory().unchecked_into();
     let bytes = memory.buffer().unchecked_into::<ArrayBuffer>().byte_length();
     if bytes > *limit {
         *limit = bytes.saturating_add(bytes / 4);
-        if let Some(playback) = playback {
+        for playback in runs.values_mut().flatten() {
             playback.thin_keyframes();
         }
     }
 }
 
-fn on_message(message: ToReplay, checker: &mut HistoryChecker, playback: &mut Option<Playback>) {
+fn on_message(message: ToReplay, checker: &mut HistoryChecker, runs: &mut Runs) {
     match message {
-        ToReplay::Job { id, job, recording } => {
+        ToReplay::Job { id, run, job, recording } => {
+            let playback = runs.entry(run).or_default();
             let result = run_job(&job, &recording, playback, report_progress);
             let new = playback.as_ref().and_then(|playback| build_cluster_to_save(job, playback));
             let done = move |result| CONDUCTOR.send(&FromReplay::done(id, result));
@@ -86,6 +90,7 @@ fn on_message(message: ToReplay, checker: &mut HistoryChecker, playback: &mut Op
                 (result, _) => done(result),
             }
         }
+        ToReplay::Close(run) => drop(runs.remove(&run)),
         ToReplay::Begin { is_fresh, checker: saved, .. } => {
             *checker = match saved {
                 Some(saved) => codec::decode(&saved).expect("invalid checker state"),

@@ -3,13 +3,15 @@
 //! The original is only read. So it is intact if the import is interrupted or the storage is full,
 //! and a release that is still hosted on the same site keeps working with it.
 
+use std::cmp::Reverse;
+
 use protocol::{COPY_PREFIX, ClusterName, Notice, OpenError, storage};
 use raftstore::image;
 use types::time::VirtualTime;
 
 use super::{
     ClusterData, claim_unused_name, is_name_taken, list, list_databases, list_stores, lock_disk,
-    lock_if_closed, write_cluster,
+    lock_if_closed, lock_soon, write_cluster,
 };
 use crate::{
     conductor::ClusterDb,
@@ -72,11 +74,37 @@ pub(crate) async fn find_source(requested: &ClusterName) -> Result<Source, OpenE
     Ok(Source { cluster: best.clone(), notice: has_others.then_some(Notice::SameName) })
 }
 
-/// Saves `original`, whose lock the caller holds, under its own name, or a numbered one if that is
-/// taken.
-pub(crate) async fn import(original: &ClusterName) -> Result<Import, OpenError> {
+/// Imports `former` as `cluster` if that does not exist. Embeds with equal settings once shared the
+/// name `former`, or took `former-at-2` and so on, and each of those goes to one embed only.
+pub(crate) async fn adopt(
+    former: &ClusterName,
+    cluster: &ClusterName,
+) -> Result<Option<Import>, OpenError> {
+    let mut originals: Vec<_> = list_databases().await?.into_iter().map(|(name, _)| name).collect();
+    originals.retain(|name| {
+        name.without_engine().as_str().split("-at-").next() == Some(former.as_str())
+    });
+    originals.sort_by_key(|name| (name.without_engine(), name.engine().map(Reverse)));
+    originals.dedup();
+    for original in originals {
+        if is_name_taken(cluster).await? {
+            break;
+        }
+        if matches!(list::read(&original).await, Ok(Some(_)))
+            && let Some(_lock) = lock_soon(&original).await?
+        {
+            match import(&original, cluster.clone()).await? {
+                Import::Saved(other) if other != *cluster => {}
+                import => return Ok(Some(import)),
+            }
+        }
+    }
+    Ok(None)
+}
+
+/// Saves `original`, whose lock the caller holds, under `name`, or a numbered one if that is taken.
+pub(crate) async fn import(original: &ClusterName, name: ClusterName) -> Result<Import, OpenError> {
     // Another tab may have imported or deleted it while this one waited for the lock.
-    let name = original.without_engine();
     let stored = list::read_all().await?.into_iter().find(|stored| stored.name == *original);
     let Some(stored) = stored else {
         return Ok(Import::Saved(name));

@@ -20,7 +20,7 @@ use wasm_bindgen::JsCast;
 use web_sys::StorageEstimate;
 
 pub(crate) use self::{
-    import::{Import, Source, find_source, import},
+    import::{Import, Source, adopt, find_source, import},
     list::{list_clusters, orphans_error},
 };
 use crate::{
@@ -219,7 +219,8 @@ pub(crate) async fn list_stores(cluster: &ClusterName) -> Result<Vec<StoreId>, D
 /// Deletes a cluster, unless it is open. The original that it was imported from goes first, because
 /// it would otherwise be imported again.
 pub(crate) async fn delete_cluster(cluster: &ClusterName) -> Result<(), DiskError> {
-    let Some(_lock) = lock_if_closed(cluster).await? else {
+    // Whoever lists the clusters holds each lock for a moment.
+    let Some(_lock) = lock_soon(cluster).await? else {
         return Ok(());
     };
     for original in list::read_all().await? {
@@ -234,6 +235,12 @@ pub(crate) async fn delete_cluster(cluster: &ClusterName) -> Result<(), DiskErro
 
 async fn lock_if_closed(cluster: &ClusterName) -> Result<Option<Lock>, DiskError> {
     Ok(locks::acquire(&storage::cluster_storage_name(cluster), LockMode::IfFree, || {}).await?)
+}
+
+/// Like [`lock_if_closed`], but waits for as long as a tab that has just closed may need.
+async fn lock_soon(cluster: &ClusterName) -> Result<Option<Lock>, DiskError> {
+    let name = storage::cluster_storage_name(cluster);
+    Ok(locks::acquire(&name, LockMode::WaitFor(2_000), || {}).await?)
 }
 
 /// Deletes a cluster's databases. The cluster's own database is deleted last, because it holds the

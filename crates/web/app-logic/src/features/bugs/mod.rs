@@ -4,6 +4,7 @@ mod update;
 
 use frames::action::Action;
 use protocol::{BUG_DEMOS, OtherRun};
+use serde::{Deserialize, Serialize};
 use types::view::FactBody;
 
 use crate::{
@@ -21,7 +22,7 @@ pub struct Bugs {
 }
 
 /// The user is to guess which bug a demo has.
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Quiz {
     /// The name of the bug in the demo.
     pub bug: String,
@@ -30,7 +31,7 @@ pub struct Quiz {
 }
 
 /// A possible answer to a [`Quiz`].
-#[derive(Debug, Clone, PartialEq)]
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
 pub struct Guess {
     pub bug: String,
     /// The fault in the code.
@@ -79,7 +80,7 @@ pub fn open_demo(bug: &str) -> Msg {
 }
 
 impl Bugs {
-    fn quiz(&self, session: &Session) -> Option<&Quiz> {
+    pub(crate) fn quiz(&self, session: &Session) -> Option<&Quiz> {
         let quiz = self.quiz.as_ref()?;
         matches!(session.source()?, Source::Bug { bug, .. } if *bug == quiz.bug).then_some(quiz)
     }

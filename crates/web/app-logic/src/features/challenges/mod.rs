@@ -22,7 +22,7 @@ use crate::{
     run::{Session, queries::Purpose, url::Address},
 };
 
-pub use self::view::{ChallengeState, ChallengeView, Milestone};
+pub use self::view::{ChallengeState, ChallengeView, Milestone, start_over};
 
 /// The user's attempt at the open challenge.
 ///
@@ -31,17 +31,27 @@ pub use self::view::{ChallengeState, ChallengeView, Milestone};
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Attempt {
     /// The number of hints that the user has asked for.
-    hints: usize,
+    pub(crate) hints: usize,
+    /// The number of moves from an earlier visit, until the user makes another.
+    restored_moves: usize,
     /// The 0-based positions of the goal's conditions that hold in the live run.
     met_conditions: Vec<usize>,
     /// Whether the lesson worker has seen the goal reached or missed.
     seems_decided: bool,
-    /// The digest of the state in which the run was last sent to the checker.
-    judged: Option<u64>,
-    /// The checker's answer, until a frame shows the moment that it is about.
-    judgment: Option<Judgment>,
-    /// The number of moves with which the checker has failed. It is not asked again until the next.
-    failed_after: Option<usize>,
+    checker: Checker,
+}
+
+/// Where the exchange with the submission checker stands.
+#[derive(Debug, Clone, PartialEq, Default)]
+enum Checker {
+    #[default]
+    NotAsked,
+    /// It was asked in the state with this digest, and has not answered or has found no verdict.
+    Asked(u64),
+    /// Its verdict waits for the frame that shows the moment.
+    Answered(Judgment),
+    /// It has failed at this number of moves, and is not asked again until the next one.
+    Failed(usize),
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -66,6 +76,13 @@ pub enum ChallengeMsg {
     Submit,
     /// Takes back the last move.
     Undo,
+    /// The challenge continues from an earlier visit.
+    Restored {
+        hints: usize,
+        moves: usize,
+    },
+    /// The moves are no longer those that were restored.
+    Moved,
     /// The cluster has started over, or from a saved run.
     Restarted,
     /// Another challenge, or none, has been opened.
@@ -96,67 +113,72 @@ impl Attempt {
                 decide(ChallengeVerdict::Won(None), session, requests);
             }
             ChallengeMsg::Observed(_) => decide(ChallengeVerdict::Missed, session, requests),
-            ChallengeMsg::Judged(judgment) => self.judgment = Some(judgment),
-            ChallengeMsg::JudgingFailed => self.failed_after = Some(session.challenge.moves),
-            ChallengeMsg::Sync => {
-                // A verdict waits for its picture, unless the reader is looking at the past.
-                let present = session.frame().filter(|_| session.is_present());
-                let now = present.or(session.live.newest.as_ref()).map(|frame| frame.now);
-                if let Some(judgment) = self
-                    .judgment
-                    .take_if(|judged| Some(judged.at) <= now || judged.verdict.is_none())
-                {
-                    self.met_conditions = judgment.met_conditions;
-                    if let Some(verdict) = judgment.verdict {
-                        return decide(verdict, session, requests);
-                    }
-                }
-                self.request_judgment(session, requests);
+            ChallengeMsg::Judged(judgment) if judgment.verdict.is_none() => {
+                self.met_conditions = judgment.met_conditions;
             }
+            ChallengeMsg::Judged(judgment) => self.checker = Checker::Answered(judgment),
+            ChallengeMsg::JudgingFailed => self.checker = Checker::Failed(session.challenge.moves),
+            ChallengeMsg::Sync => self.sync(session, requests),
             ChallengeMsg::JobsCanceled => {
-                self.judged = None;
+                if matches!(self.checker, Checker::Asked(_)) {
+                    self.checker = Checker::NotAsked;
+                }
                 requests.push(Request::Discard(Purpose::Judge));
             }
             ChallengeMsg::Submit => {
                 requests.push(PlayerMsg::GoLive);
                 requests.push(ShareMsg::CreateLink);
             }
+            ChallengeMsg::Restored { hints, moves } => {
+                (self.hints, self.restored_moves) = (hints, moves);
+            }
+            ChallengeMsg::Moved => self.restored_moves = 0,
             ChallengeMsg::Undo if session.can_undo() => {
+                self.restored_moves = 0;
                 requests.push(PlayerMsg::GoLive);
                 requests.push(Request::Job(Purpose::Undo, ReplayJob::Undo));
             }
             ChallengeMsg::Undo => {}
             ChallengeMsg::Restarted => {
-                *self = Self { hints: self.hints, ..Self::default() };
+                let Self { hints, restored_moves, .. } = *self;
+                *self = Self { hints, restored_moves, ..Self::default() };
                 requests.push(Request::Discard(Purpose::Judge));
             }
             ChallengeMsg::Reset => *self = Self::default(),
         }
     }
 
+    fn sync(&mut self, session: &Session, requests: &mut Requests) {
+        match &self.checker {
+            Checker::Answered(Judgment { at, verdict: Some(verdict), met_conditions, .. }) => {
+                // A verdict waits for its picture, unless the reader is looking at the past.
+                let present = session.frame().filter(|_| session.is_present());
+                if present.or(session.live.newest.as_ref()).is_some_and(|frame| *at <= frame.now) {
+                    decide(*verdict, session, requests);
+                    self.met_conditions.clone_from(met_conditions);
+                    self.checker = Checker::NotAsked;
+                }
+            }
+            Checker::Failed(moves) if *moves == session.challenge.moves => {}
+            _ => self.request_judgment(session, requests),
+        }
+    }
+
     fn request_judgment(&mut self, session: &Session, requests: &mut Requests) {
-        let Some(frame) = session.frame() else {
+        let is_playing = session.is_challenge() && session.challenge.verdict.is_none();
+        let is_live = session.is_open() && session.opening.is_ready() && session.is_present();
+        let is_busy = session.is_opening_run() || session.queries.is_pending(&Purpose::Judge);
+        let Some(frame) = session.frame().filter(|_| is_playing && is_live && !is_busy) else {
             return;
         };
-        if self.failed_after == Some(session.challenge.moves) {
-            return;
-        }
-        let is_playing = session.is_challenge()
-            && session.opening.is_ready()
-            && session.challenge.verdict.is_none();
-        let is_busy = self.judgment.is_some()
-            || session.is_opening_run()
-            || session.queries.is_pending(&Purpose::Judge);
         // Damage can come and go between two frames, but its violation remains.
         let may_be_decided = self.seems_decided || frame.checks.broken.is_some();
-        if !is_playing || !may_be_decided || is_busy || !session.is_open() || !session.is_present()
-        {
-            return;
-        }
-        let digest = self.digest(frame);
-        if self.judged.replace(digest) != Some(digest)
+        let asked = Checker::Asked(self.digest(frame));
+        if may_be_decided
+            && self.checker != asked
             && let Some(task) = session.challenge_task()
         {
+            self.checker = asked;
             requests.push(Request::Job(Purpose::Judge, ReplayJob::Judge(task)));
         }
     }

@@ -54,7 +54,7 @@ fn marks(model: &Model) -> Vec<bool> {
 
 /// Answers the request for a judgment that is among `effects`.
 fn judge(model: &mut Model, effects: &[Effect], verdict: ChallengeVerdict) -> Vec<Effect> {
-    let [ToConductor::Replay { id, job: ReplayJob::Judge(_) }] = sent(effects)[..] else {
+    let [ToConductor::Replay { id, job: ReplayJob::Judge(_), .. }] = sent(effects)[..] else {
         panic!("no judgment was requested: {effects:?}");
     };
     let judgment =

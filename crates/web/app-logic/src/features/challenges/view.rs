@@ -5,7 +5,10 @@ use protocol::{challenge::ChallengeVerdict, lesson::Text};
 use types::id::StoreId;
 
 use super::{challenge_url, file_address};
-use crate::{Page, run::Source};
+use crate::{
+    Msg, Page, commands,
+    run::{Source, memory::work_key},
+};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ChallengeView {
@@ -22,6 +25,10 @@ pub struct ChallengeView {
     /// The hints that the user has asked for.
     pub hints: Vec<Text>,
     pub hints_left: usize,
+    /// The number of moves from an earlier visit, until the user makes another.
+    pub restored_moves: usize,
+    /// Whether the browser has not stored the moves, so that a reload would lose them.
+    pub is_unsaved: bool,
     /// The stores that get a button to start an election.
     pub candidates: Vec<StoreId>,
     /// The URL of the next built-in challenge.
@@ -109,10 +116,23 @@ impl ChallengeView {
             milestones: milestones.collect(),
             hints: hints.iter().take(attempt.hints).cloned().collect(),
             hints_left: hints.len().saturating_sub(attempt.hints),
+            restored_moves: attempt.restored_moves,
+            is_unsaved: session.challenge.moves > 0
+                && session
+                    .id
+                    .as_ref()
+                    .is_some_and(|id| page.memory.unsaved.contains(&work_key(id))),
             candidates: if may_campaign { page.cluster().stores() } else { Vec::new() },
             next_url: file.and_then(|file| next_url(page, file.address.as_deref()?)),
         })
     }
+}
+
+/// What *Start over* does. It asks first if the user has moves to lose.
+pub fn start_over(page: &Page) -> Msg {
+    let has_moves = page.session.challenge.moves > 0 || page.attempt.restored_moves > 0;
+    let command = commands::RESET.command();
+    if has_moves { Msg::Run(command) } else { Msg::Confirm(command) }
 }
 
 fn next_url(page: &Page, address: &str) -> Option<String> {

@@ -72,6 +72,7 @@ pub fn operation_cost(session: &Session, operation: &OperationFrame) -> Option<M
 pub fn reset_prompt_key(session: &Session) -> Key {
     match session.origin {
         Origin::Lesson { .. } => key!("confirm-reset-step"),
+        _ if session.is_challenge() => key!("confirm-reset-challenge"),
         Origin::Cluster | Origin::Copy | Origin::Figure(OtherRun::BuiltIn(_)) => {
             key!("confirm-reset")
         }

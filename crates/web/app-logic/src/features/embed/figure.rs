@@ -5,12 +5,7 @@ use protocol::{OtherRun, figure::Panel};
 use crate::{
     Msg, Page, commands,
     features::{challenges::shows_challenge, checks, lessons::shows_lesson, side_panel::Tab},
-    run::{
-        Content, Opening, Origin,
-        options::Part,
-        url::{lesson_position, url_param},
-    },
-    text::decimals::decimals,
+    run::{Opening, Origin, options::Part},
 };
 
 /// A figure with a longer log shows only the terms, so that all entries stay visible.
@@ -123,43 +118,6 @@ pub fn reset_figure(page: &Page) -> Msg {
     if has_nothing_to_lose { Msg::Confirm(command) } else { Msg::Run(command) }
 }
 
-/// Where a figure's link to the full playground leads.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub enum FullPage {
-    /// The page with this query string.
-    Query(String),
-    /// The recording at this URL, or else the run in the fragment of the figure's URL.
-    Run { recording: Option<String> },
-}
-
-impl FullPage {
-    /// Some browsers partition storage between frames and tabs. In those, the tab cannot take over
-    /// the figure's cluster, and starts a new one with the same settings and seed.
-    #[must_use]
-    pub fn new(page: &Page) -> Self {
-        let session = &page.session;
-        let (setup, mut address) = (&session.setup, session.address.clone());
-        address.embed = false;
-        Self::Query(match (&setup.content, &session.origin) {
-            (_, Origin::Lesson { id, step }) => {
-                address.lesson_url(Some(id)) + &lesson_position(*step, setup.options.path)
-            }
-            // The URL has no content, or that has failed to load.
-            (_, Origin::Cluster) => {
-                address.url(&address.cluster, page.cluster().settings()) + "&take_over=1"
-            }
-            (Content::Recording(url), _) => return Self::Run { recording: Some(url.clone()) },
-            (_, Origin::Recording(_)) => return Self::Run { recording: None },
-            (Content::File(url), _) => address.challenge_url(url, session.goal.as_deref()),
-            (Content::Scenario(id), _) => {
-                let at = setup.options.at.map(|at| decimals(at.get() as f64 / 1e6, 6));
-                format!("?scenario={id}{}", url_param("at", at.as_deref()))
-            }
-            _ => return Self::Run { recording: None },
-        })
-    }
-}
-
 #[cfg(test)]
 mod tests {
     use frames::permission::Permission;
@@ -208,11 +166,5 @@ mod tests {
         assert_eq!(msg(" ", &model), Some(PlayerMsg::PlayOrPause.into()));
         crate::testing::setup_mut(&mut model).options.parts = vec![Part::Stage, Part::Operations];
         assert!(msg("p", &model).is_some());
-    }
-
-    #[test]
-    fn link_opens_scenario_at_same_time() {
-        let model = crate::testing::page_at_url("embed=1&scenario=figure-8&at=0.5");
-        assert_eq!(FullPage::new(&model), FullPage::Query("?scenario=figure-8&at=0.5".to_owned()));
     }
 }

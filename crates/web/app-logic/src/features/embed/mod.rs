@@ -1,13 +1,15 @@
 //! A figure that is embedded in another page, and its connection to that page.
 
 mod captions;
+pub(crate) mod explore;
 mod figure;
 pub mod host;
 mod update;
 
 pub use self::{
     captions::{CaptionsView, FigureCaption},
-    figure::{Figure, FullPage, has_long_logs, reset_figure},
+    explore::{FullPage, Shows},
+    figure::{Figure, has_long_logs, reset_figure},
     update::HostMsg,
 };
 use crate::features::embed::host::RateLimiter;

@@ -4,7 +4,7 @@ use frames::{
     Frame,
     action::{Action, ActionError},
 };
-use protocol::{Goal, ReplayError, RequestId, Run, ScriptFailure, lesson::ToLesson};
+use protocol::{Goal, ReplayError, ReplayJob, RequestId, Run, ScriptFailure, lesson::ToLesson};
 use serde_json::{Value, json};
 
 use crate::{
@@ -32,6 +32,8 @@ pub enum HostMsg {
     Acted(RequestId, Result<(), ActionError>),
     /// The replay worker has encoded the run for a link.
     Encoded(RequestId, Result<Vec<u8>, ReplayError>),
+    /// Asks for the run on the screen, for the tab that *Explore* has opened.
+    Explore,
     /// Reports that the cluster has become ready, if it has.
     Sync,
     /// The cluster has sent a frame.
@@ -83,6 +85,10 @@ impl Host {
                     Ok(None) => Effect::RejectHostRequest(id, PageNotice::TooLong),
                     Err(error) => Effect::RejectHostRequest(id, PageNotice::NoMoment(error)),
                 });
+            }
+            HostMsg::Explore => {
+                let job = ReplayJob::Share { is_live: session.is_present() };
+                requests.push(Request::Job(Purpose::Explore, job));
             }
             HostMsg::Sync => self.report_ready(session, requests),
             HostMsg::Advanced => {

@@ -1,11 +1,13 @@
 //! The state of the symptom finder (*My test fails*): the query, and the checklist of causes.
 
+mod checklist;
 pub(crate) mod update;
 
 use std::rc::Rc;
 
 use symptoms::{Answer, Cause, Course, Found, MatchQuality};
 
+use self::checklist::Checklist;
 use crate::features::bugs::has_demo;
 
 pub use self::update::FinderMsg;
@@ -31,6 +33,19 @@ pub struct Finder {
     pub ruled_out: Vec<String>,
     /// The sequence number of the latest query.
     pub(crate) query_number: u32,
+    /// The IDs of the symptoms in the answer, to which `symptom` refers.
+    listed: Vec<String>,
+    /// Whether the user has changed the query since the last answer.
+    is_edited: bool,
+    /// What the user had entered before a search opened the finder.
+    earlier: Option<Checklist>,
+    has_changes: bool,
+    /// The answer for the text in the search dialog, which leaves the checklist alone.
+    pub suggestions: Option<Rc<Answer>>,
+    /// The sequence number of the search's latest query, until it is answered.
+    suggestion_number: Option<u32>,
+    /// The highest sequence number so far.
+    last_number: u32,
 }
 
 impl Finder {
@@ -52,11 +67,17 @@ impl Finder {
         self.expanded_symptom()?.causes.get(self.cause?)
     }
 
-    /// Sets the displayed answer. If it lists the same symptoms as the previous answer, for example
-    /// after a demo, the user's checklist is kept. Otherwise the checklist is reset, and a symptom
-    /// is expanded only if it is an exact match, or the only hit and inside a cause.
+    /// Sets the displayed answer. The checklist is kept, unless the user has changed the query and
+    /// it finds something else. Then a symptom is expanded only if it is an exact match, or the
+    /// only hit and inside a cause.
     pub(crate) fn set_answer(&mut self, answer: Answer) {
-        let is_new = self.answer.as_ref().is_none_or(|old| old.found != answer.found);
+        let listed: Vec<String> = answer.found.iter().map(|found| found.id.clone()).collect();
+        let differs = self.answer.as_ref().is_none_or(|old| old.found != answer.found);
+        let is_new = std::mem::take(&mut self.is_edited) && differs;
+        // Keywords rank differently in another language.
+        let expanded = self.symptom.and_then(|position| self.listed.get(position));
+        self.symptom = expanded.and_then(|id| listed.iter().position(|other| other == id));
+        self.listed = listed;
         // Several symptoms can list the same cause.
         let mut causes = answer
             .found
@@ -107,6 +128,12 @@ impl Finder {
     pub fn is_query_pending(&self) -> bool {
         let answered = self.answer.as_ref().map(|answer| answer.number);
         self.failure.is_none() && answered != Some(self.query_number)
+    }
+
+    /// Whether the search dialog is waiting for its answer.
+    #[must_use]
+    pub const fn awaits_suggestions(&self) -> bool {
+        self.suggestion_number.is_some()
     }
 }
 

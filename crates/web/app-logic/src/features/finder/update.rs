@@ -1,5 +1,7 @@
 //! Queries the symptom finder, and opens the runs that its answer offers.
 
+use std::rc::Rc;
+
 use i18n::Lang;
 use protocol::WorkerError;
 use symptoms::{Answer, Course, Question};
@@ -19,6 +21,14 @@ use crate::{
 pub enum FinderMsg {
     /// Replaces the query text.
     Query(String),
+    /// Like `Query`, for a text from elsewhere. What the user has pasted is set aside.
+    Lookup(String),
+    /// Returns to what was set aside.
+    Resume,
+    /// Asks which symptoms the search dialog should list for this text.
+    Suggest(String),
+    /// Shows the suggestions for `text`, and expands the one at `position`.
+    OpenSuggestion { text: String, position: usize },
     /// Selects a course.
     Course(Course),
     /// Filters the catalog by a test. An empty name selects all tests.
@@ -43,12 +53,26 @@ pub enum FinderMsg {
 
 impl Finder {
     pub(crate) fn update(&mut self, msg: FinderMsg, context: &Context, requests: &mut Requests) {
+        self.has_changes |= !matches!(msg, FinderMsg::Suggest(_));
         match msg {
             FinderMsg::Refresh => requests.push(self.query(context.lang)),
             FinderMsg::Query(text) => {
                 self.text = text;
+                self.is_edited = true;
                 requests.push(self.query(context.lang));
             }
+            FinderMsg::Lookup(text) => {
+                self.set_aside_for(&text);
+                requests.push(FinderMsg::Query(text));
+            }
+            FinderMsg::Resume => {
+                if let Some(earlier) = self.earlier.take() {
+                    self.set_checklist(earlier);
+                    requests.push(FinderMsg::Refresh);
+                }
+            }
+            FinderMsg::Suggest(text) => requests.push(self.suggest(text, context.lang)),
+            FinderMsg::OpenSuggestion { text, position } => self.open_suggestion(text, position),
             FinderMsg::Course(course) => {
                 requests.push(self.filter(Some(course), None, context.lang));
             }
@@ -79,12 +103,7 @@ impl Finder {
                 }
             }
             FinderMsg::Answered(answer) => {
-                match *answer {
-                    Ok(answer) if answer.number == self.query_number => self.set_answer(answer),
-                    // The user has changed the query since it was sent.
-                    Ok(_) => {}
-                    Err(error) => self.failure = Some(error.to_string()),
-                }
+                self.on_answer(*answer);
                 if self.needs_course_tests() {
                     requests.push(CourseMsg::Fetch);
                 }
@@ -92,9 +111,46 @@ impl Finder {
         }
     }
 
+    fn on_answer(&mut self, answer: Result<Answer, WorkerError>) {
+        match answer {
+            Ok(answer) if answer.number == self.query_number && answer.number > 0 => {
+                self.set_answer(answer);
+            }
+            Ok(answer) if Some(answer.number) == self.suggestion_number => {
+                self.suggestion_number = None;
+                self.suggestions = Some(Rc::new(answer));
+            }
+            // The user has changed the query since it was sent.
+            Ok(_) => {}
+            Err(error) => {
+                self.suggestion_number = None;
+                self.failure = Some(error.to_string());
+            }
+        }
+    }
+
+    fn suggest(&mut self, text: String, lang: Lang) -> Effect {
+        self.last_number += 1;
+        self.suggestion_number = Some(self.last_number);
+        self.suggestions = None;
+        let (number, course) = (self.last_number, self.course);
+        Effect::Finder(Question { number, lang, text, course, test: None })
+    }
+
+    fn open_suggestion(&mut self, text: String, position: usize) {
+        if let Some(answer) = self.suggestions.take() {
+            self.set_aside_for(&text);
+            (self.text, self.test, self.is_edited) = (text, None, true);
+            self.query_number = answer.number;
+            self.set_answer(Rc::unwrap_or_clone(answer));
+            self.expand(Some(position));
+        }
+    }
+
     /// Sends the current text and filters to the symptom finder's worker.
     fn query(&mut self, lang: Lang) -> Effect {
-        self.query_number += 1;
+        self.last_number += 1;
+        self.query_number = self.last_number;
         self.failure = None;
         Effect::Finder(Question {
             number: self.query_number,
@@ -108,6 +164,7 @@ impl Finder {
     fn filter(&mut self, course: Option<Course>, test: Option<String>, lang: Lang) -> Effect {
         self.course = course;
         self.test = test;
+        self.is_edited = true;
         self.query(lang)
     }
 
@@ -141,7 +198,7 @@ mod tests {
     /// Dispatches `msg` and responds to the resulting query as the worker would.
     fn dispatch_and_answer_query(model: &mut Model, msg: Msg) {
         let effects = dispatch(model, msg);
-        let [Effect::Finder(question)] = &effects[..] else {
+        let [Effect::Finder(question), ..] = &effects[..] else {
             panic!("{effects:?}");
         };
         let answer = Library::read().expect("valid data").answer(question);

@@ -9,9 +9,12 @@ pub(crate) mod update;
 
 use std::{collections::BTreeMap, rc::Rc};
 
-use protocol::lesson::{Entry, Index, LessonView, Passage, StepState};
+use protocol::lesson::{Entry, Index, LessonView, Passage, Progress, StepState};
 
-use crate::{Page, run::Session};
+use crate::{
+    Page,
+    run::{RunId, Session, memory::work_key},
+};
 
 pub use self::{
     fields::FieldRow,
@@ -36,6 +39,9 @@ pub struct Lessons {
     pub failure: Option<String>,
     /// Whether the toolbar is shown. A lesson does not need it before its last step.
     pub shows_controls: bool,
+    /// How far the reader has got in the open lesson.
+    pub(crate) progress: Progress,
+    pub(crate) has_unsaved_progress: bool,
     /// Whether the lesson named in the URL has started.
     has_started: bool,
 }
@@ -71,6 +77,12 @@ impl Lessons {
         let next = path.lessons.iter().skip_while(|id| *id != open).nth(1)?;
         self.all().find(|lesson| lesson.id == *next)
     }
+}
+
+/// How far the reader has got in the lesson with this ID, in this browser.
+#[must_use]
+pub fn saved_progress(page: &Page, lesson: &str) -> Progress {
+    page.memory.get(&work_key(&RunId::Lesson(lesson.to_owned()))).unwrap_or_default()
 }
 
 /// Whether the page shows the panel of a lesson.

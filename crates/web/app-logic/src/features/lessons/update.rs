@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use protocol::lesson::{Index, LessonView, Passage, Press, StepState, ToLesson};
+use protocol::lesson::{Index, LessonView, Passage, Press, Progress, StepState, ToLesson};
 
 use crate::{
     Effect,
@@ -50,6 +50,9 @@ impl Lessons {
             LessonMsg::ToggleControls => self.shows_controls = !self.shows_controls,
             LessonMsg::Press(press) => {
                 requests.push(Effect::Lesson(Box::new(ToLesson::Press(press))));
+                if press == Press::StartOver {
+                    self.progress = Progress::default();
+                }
                 if let (Press::Answer(answer), Some(view)) = (press, &self.open)
                     && let Some(chosen) = view.answers.get(answer)
                 {
@@ -74,7 +77,8 @@ impl Lessons {
                     && !std::mem::replace(&mut self.has_started, true)
                 {
                     requests.push(LessonMsg::FetchIndex);
-                    requests.push(Effect::FetchLesson(id.clone(), *step));
+                    let progress = Progress { step: *step, ..self.progress.clone() };
+                    requests.push(Effect::FetchLesson(id.clone(), progress));
                 }
             }
             LessonMsg::Index(index) => {
@@ -132,7 +136,18 @@ impl Lessons {
             self.shows_controls = view.is_summary() && !setup.embed;
         }
         self.failure = None;
+        self.record_progress(&view);
         self.open = Some(view);
+    }
+
+    fn record_progress(&mut self, view: &LessonView) {
+        let progress = &mut self.progress;
+        (progress.step, progress.tasks_done) = (view.step, view.tasks_done);
+        progress.is_finished |= view.is_summary();
+        if let Some(answer) = view.chosen.and_then(|chosen| view.answers.get(chosen)) {
+            progress.answers.insert(view.step, answer.text.en.clone());
+        }
+        self.has_unsaved_progress = true;
     }
 }
 
@@ -140,7 +155,6 @@ impl Lessons {
 mod tests {
     use std::rc::Rc;
 
-    use frames::RegionFrame;
     use protocol::{
         DiskKind, FromConductor,
         lesson::{FromLesson, LessonView},
@@ -171,7 +185,10 @@ mod tests {
                 FromConductor::Opened { cluster, resumed: false, disks: DiskKind::IndexedDb };
             model.update(Event::Conductor(Box::new(message)), 0.0)
         };
-        let fetch = Effect::FetchLesson("partition".to_owned(), 2);
+        let fetch = Effect::FetchLesson(
+            "partition".to_owned(),
+            Progress { step: 2, ..Progress::default() },
+        );
         assert!(opened().contains(&fetch));
         assert!(!opened().contains(&fetch));
     }
@@ -185,18 +202,7 @@ mod tests {
         model.update(Event::Lesson(FromLesson::Show(view)), 0.0);
         model.session.opening = crate::run::Opening::Ready;
         let mut frame = frame(1_000);
-        frame.regions.push(RegionFrame {
-            region: frame.region.clone(),
-            leader: None,
-            term: frame.stores[0].term,
-            size: None,
-            learners: Vec::new(),
-            is_frozen: false,
-            lacks_store: false,
-            without_quorum: Vec::new(),
-            replicas: Vec::new(),
-            joint: None,
-        });
+        frame.regions.push(crate::testing::region_frame());
         for region in [frame.region.id, RegionId::new(4)] {
             model.session.deferred.region = Some(region);
             model.session.validate_url_region(&frame);

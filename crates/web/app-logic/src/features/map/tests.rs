@@ -84,16 +84,6 @@ fn map_is_offered_with_second_region_or_store_without_replica() {
 }
 
 #[test]
-fn chosen_mode_survives_reload() {
-    let mut model = open_page(two_regions());
-    dispatch_actions(&mut model, Msg::StageMode(StageMode::Map));
-    let mut reloaded = Model::default();
-    assert_eq!(StageMode::shown(&reloaded), StageMode::Ring);
-    reloaded.restore_view_state(model.view_state().expect("the page has a frame"));
-    assert_eq!(StageMode::shown(&reloaded), StageMode::Map);
-}
-
-#[test]
 fn figure_with_only_the_map_has_no_controls() {
     let mut model = open_page(two_regions());
     crate::testing::setup_mut(&mut model).embed = true;

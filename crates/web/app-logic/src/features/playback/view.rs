@@ -6,7 +6,7 @@ use super::scrubber::{Scrubber, segments};
 use crate::{
     Page,
     features::lessons::is_preparing_step,
-    run::{Displayed, Player},
+    run::{Displayed, Opening, Player},
 };
 
 /// Whether time runs.
@@ -25,7 +25,10 @@ impl RunStatus {
         let session = &page.session;
         if !session.is_open() {
             if session.phase.is_blocked() { Self::Stopped } else { Self::Loading }
-        } else if is_preparing_step(page) || session.is_opening_run() {
+        } else if is_preparing_step(page)
+            || session.is_opening_run()
+            || session.opening == Opening::Replaying
+        {
             Self::Loading
         } else if !session.is_running() {
             Self::Paused

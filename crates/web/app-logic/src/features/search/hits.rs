@@ -108,8 +108,8 @@ impl Query<'_> {
 
     /// The finder's answer, unless it is for an earlier query.
     fn answer(&self) -> Option<&Answer> {
-        let finder = &self.page.finder;
-        finder.answer.as_deref().filter(|_| finder.text.trim() == self.typed())
+        let was_asked = self.typed().chars().count() >= super::update::MIN_QUERY_CHARS;
+        self.page.finder.suggestions.as_deref().filter(|_| was_asked)
     }
 
     fn first_symptom(&self) -> Option<&Found> {

@@ -184,7 +184,7 @@ impl<'a> TextQuery<'a> {
             Some(passage) => self.describe_place(passage),
         };
         let url = self.page.session.address.lesson_url(Some(&lesson.id));
-        let position = lesson_position(passage.map_or(0, |passage| passage.step), None);
+        let position = lesson_position(passage.map(|passage| passage.step), None);
         Some(found.rank_hit(Hit {
             id: format!("lesson-{}", lesson.id),
             icon: "lesson",

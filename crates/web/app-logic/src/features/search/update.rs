@@ -24,7 +24,7 @@ pub enum SearchMsg {
 }
 
 /// Minimum query length for the finder. A single letter matches half of all symptoms.
-const MIN_QUERY_CHARS: usize = 2;
+pub(super) const MIN_QUERY_CHARS: usize = 2;
 
 impl Search {
     pub(crate) fn update(&mut self, msg: SearchMsg, _: &Context, requests: &mut Requests) {
@@ -36,17 +36,18 @@ impl Search {
                     requests.push(LessonMsg::FetchPassages);
                 }
                 if text.trim().chars().count() >= MIN_QUERY_CHARS {
-                    requests.push(FinderMsg::Query(text));
+                    requests.push(FinderMsg::Suggest(text));
                     requests.push(CourseMsg::Fetch);
                 }
             }
             SearchMsg::Lookup(text) => {
                 requests.push(Request::Overlay(Some(Overlay::Finder)));
-                requests.push(FinderMsg::Query(text));
+                requests.push(FinderMsg::Lookup(text));
             }
             SearchMsg::Symptom(index) => {
                 requests.push(Request::Overlay(Some(Overlay::Finder)));
-                requests.push(FinderMsg::Symptom(Some(index)));
+                requests
+                    .push(FinderMsg::OpenSuggestion { text: self.text.clone(), position: index });
             }
             SearchMsg::Reset => self.text.clear(),
         }

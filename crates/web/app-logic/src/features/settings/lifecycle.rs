@@ -2,6 +2,8 @@
 
 use types::settings::Settings;
 
+use crate::run::setup::Setup;
+
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum LifecycleMsg {
     /// Wipes every disk and restarts the cluster.
@@ -19,6 +21,8 @@ pub enum LifecycleMsg {
     TakeOver,
     /// Restarts the conductor's worker.
     Restart,
+    /// Opens what the URL names, after the browser has changed it.
+    Visit(Box<Setup>),
     /// Reloads the page.
     Reload,
     /// Opens the cluster without the URL's settings.

@@ -90,7 +90,7 @@ impl SharedMoment {
 }
 
 /// The parts of the view that differ from how a run opens, for the end of a link.
-fn view_suffix(page: &Page) -> String {
+pub(crate) fn view_suffix(page: &Page) -> String {
     let frame = page.session.frame().filter(|frame| frame.regions.len() > 1);
     let leader = page.cluster().leader().map(|leader| leader.id);
     let view = SharedView {

@@ -65,7 +65,7 @@ fn handle(page: &mut Model, event: Event, steps: &Steps) -> Vec<ReplayJob> {
     let real_ms = page.real_ms;
     for effect in page.update(event, real_ms) {
         let Effect::Send(message) = effect else { continue };
-        let ToConductor::Replay { id, job } = *message else { continue };
+        let ToConductor::Replay { id, job, .. } = *message else { continue };
         let result = match job {
             ReplayJob::Steps { .. } => ReplayResult::Steps(Box::new(steps.clone())),
             ReplayJob::Go { to: Goal::Step(StepMoment { event, .. }), .. } => {

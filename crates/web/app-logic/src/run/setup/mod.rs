@@ -12,7 +12,7 @@ use types::settings::{SettingError, SettingSpec, Settings, TABLE};
 
 use crate::{
     run::{
-        Content, NamedRun, SharedView,
+        Content, LinkedMoves, NamedRun, SharedView,
         content::parse_lesson,
         options::{self, Options, lookup_by_name},
         url::{Address, DISKS},
@@ -28,6 +28,8 @@ pub struct Setup {
     pub run: Option<NamedRun>,
     /// The reader's goal, written as scenario conditions.
     pub(crate) goal: Option<String>,
+    /// The moves with which a challenge starts.
+    pub(crate) moves: Option<LinkedMoves>,
     /// Whether the page is embedded in another one. An embed has a reduced layout and its own
     /// cluster.
     pub embed: bool,
@@ -92,8 +94,7 @@ impl SetupError {
 /// The cluster to open if the URL names none.
 pub const DEFAULT_CLUSTER: &str = "default";
 /// Parameters that are neither settings nor embed options.
-const PAGE_PARAMETERS: [&str; 8] =
-    ["bug", "cluster", "embed", "hooks", "new", "take_over", "test", "welcome"];
+const PAGE_PARAMETERS: [&str; 7] = ["bug", "embed", "hooks", "new", "take_over", "test", "welcome"];
 
 impl Setup {
     /// Parses the query of a URL, with or without its `?`.
@@ -140,7 +141,10 @@ impl Setup {
         if link.is_some() {
             setup.options.view = SharedView::parse(fragment);
         }
-        setup.select_content(link);
+        setup.select_content(link.clone());
+        if matches!(setup.content, Content::Challenge(_)) {
+            setup.moves = link.and_then(|run| LinkedMoves::parse(run, fragment));
+        }
         setup.validate_embed_parameters(&names);
         match settings.validate() {
             Ok(settings) => setup.address.settings = settings,

@@ -10,6 +10,11 @@ challenge-elections = Timers are very slow. Start an election on
 challenge-hint = Hint ({ $left } left)
 challenge-hint-number = Hint { $number }:
 challenge-reset = Start over
+challenge-restored = { $count ->
+    [one] One earlier move was restored. Start over if it is not yours.
+   *[other] { $count } earlier moves were restored. Start over if they are not yours.
+}
+challenge-unsaved = This browser has not saved your moves. A reload will lose them.
 challenge-replay = Replay your moves on correct Raft
 challenge-correct = Your moves, with the rule restored.
 challenge-harmless = No check fails, and the run ends short of the goal:

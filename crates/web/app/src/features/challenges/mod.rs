@@ -7,8 +7,7 @@ mod outcome;
 use std::rc::Rc;
 
 use app_logic::{
-    Msg, commands,
-    features::challenges::{ChallengeMsg, ChallengeState, ChallengeView},
+    features::challenges::{ChallengeMsg, ChallengeState, ChallengeView, start_over},
     text::localize,
 };
 use i18n::{key, message};
@@ -76,6 +75,7 @@ pub fn ChallengePanel() -> Html {
             } else if is_playing {
                 <Elections {view} />
             }
+            <StorageNote {view} />
             <Footer {view} />
         </section>
     }
@@ -112,10 +112,27 @@ fn Milestones(ViewProps { view }: &ViewProps) -> Html {
     }
 }
 
+/// Says that the moves are from an earlier visit, or that they will not outlast this one.
+#[component]
+fn StorageNote(ViewProps { view }: &ViewProps) -> Html {
+    let t = use_translation();
+    let (test_id, text) = match view.restored_moves {
+        _ if view.is_unsaved => ("moves-unsaved", message!("challenge-unsaved")),
+        0 => return Html::default(),
+        count => ("moves-restored", message!("challenge-restored", count)),
+    };
+    html! {
+        <p class="challenge__note" translate="no" role="status" data-testid={test_id}>
+            { t.t(text) }
+        </p>
+    }
+}
+
 #[component]
 fn Footer(ViewProps { view }: &ViewProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
+    let reset = use_selector(start_over);
     let is_replaying = matches!(view.state, ChallengeState::Replaying { .. });
     html! {
         <footer class="lesson__footer challenge__footer" translate="no">
@@ -128,7 +145,7 @@ fn Footer(ViewProps { view }: &ViewProps) -> Html {
                 }
             } else {
                 <Button variant={Variant::Quiet} icon="reset" test_id="challenge-reset"
-                    onclick={dispatch.on(Msg::Confirm(commands::RESET.command()))}>
+                    onclick={dispatch.on((*reset).clone())}>
                     { t.t(key!("challenge-reset")) }
                 </Button>
                 <UndoButton />

@@ -1,7 +1,7 @@
 use app_logic::{
     Msg,
     features::{
-        embed::{FullPage, reset_figure},
+        embed::{FullPage, HostMsg, Shows, reset_figure},
         playback::{PlaybackMsg, PlayerMsg},
     },
 };
@@ -35,10 +35,6 @@ pub(super) fn FigureControls(
     let reset = use_selector(reset_figure);
     let has_waypoints = *use_selector(|page| page.session.waypoint_position().is_some());
     let is_figure = *use_selector(|page| page.session.shows_figure());
-    let href = match &*use_selector(FullPage::new) {
-        FullPage::Query(query) => query.clone(),
-        FullPage::Run { recording } => links::current_run_url(recording.as_deref()),
-    };
     html! {
         <footer class="figure-controls">
             <PlayButton labeled=true />
@@ -70,14 +66,36 @@ pub(super) fn FigureControls(
                         <span class="figure-controls__label">{ t.t(key!("figure-reset")) }</span>
                     </Button>
                 }
-                <a class="button button--quiet" {href} target="_blank" rel="noopener"
-                    aria-label={t.t(key!("figure-explore"))}
-                    title={t.t(key!("figure-explore-more"))}
-                    data-testid="open-full">
-                    <Icon name="full" />
-                    <span class="figure-controls__label">{ t.t(key!("figure-explore")) }</span>
-                </a>
+                <Explore />
             </div>
         </footer>
+    }
+}
+
+/// The link to a full page that shows the same as the embed.
+#[component]
+fn Explore() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let target = use_selector(FullPage::new);
+    let needs_run = match target.shows {
+        Shows::Screen => false,
+        Shows::ScreenOnSameSite => !links::shares_storage_with_tabs(),
+        Shows::Start => true,
+    };
+    let onclick = Callback::from(move |click: MouseEvent| {
+        // The right button opens a menu.
+        if needs_run && click.button() != 2 && links::open_tab() {
+            click.prevent_default();
+            dispatch.send(HostMsg::Explore);
+        }
+    });
+    html! {
+        <a class="button button--quiet" href={target.url.clone()} target="_blank" rel="noopener"
+            aria-label={t.t(key!("figure-explore"))} title={t.t(key!("figure-explore-more"))}
+            data-testid="open-full" onauxclick={&onclick} {onclick}>
+            <Icon name="full" />
+            <span class="figure-controls__label">{ t.t(key!("figure-explore")) }</span>
+        </a>
     }
 }

@@ -1,6 +1,7 @@
 finder-title = My test fails
 finder-explained = Paste your test output, drop its log file, or browse known failures by course and test. Nothing is uploaded.
 finder-label = Test output
+finder-earlier = Back to your earlier text
 finder-hint = panic: …
 finder-loading = Loading…
 finder-failed = Could not load the catalog: { $reason }

@@ -7,7 +7,7 @@ mod symptom;
 
 use app_logic::{Msg, Overlay, features::finder::FinderMsg};
 use i18n::{key, message};
-use ui::{Dialog, Icon, browser, field_value};
+use ui::{Button, Dialog, Icon, browser, field_value};
 use web_sys::{ScrollIntoViewOptions, ScrollLogicalPosition};
 use yew::prelude::*;
 
@@ -50,6 +50,14 @@ fn Finder() -> Html {
                 oninput={dispatch.callback(|event: InputEvent|
                     FinderMsg::Query(field_value(&event)))} />
             <log_file::LogFile />
+            if finder.has_earlier_output() {
+                <p>
+                    <Button small=true test_id="finder-earlier"
+                        onclick={dispatch.on(FinderMsg::Resume)}>
+                        { t.t(key!("finder-earlier")) }
+                    </Button>
+                </p>
+            }
             if let Some(reason) = &finder.failure {
                 <p class="finder__error" role="alert" data-testid="finder-failure">
                     { t.t(message!("finder-failed", reason = reason.clone())) }

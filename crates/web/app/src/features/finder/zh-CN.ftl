@@ -1,6 +1,7 @@
 finder-title = 测试没通过
 finder-explained = 粘贴测试输出、拖入日志文件，或按课程和测试浏览已知的失败。文本只留在此浏览器中。
 finder-label = 测试输出
+finder-earlier = 返回之前的文本
 finder-hint = panic: …
 finder-loading = 正在加载…
 finder-failed = 无法加载目录：{ $reason }

@@ -1,9 +1,12 @@
 //! *Learn*: the lessons, the figures, the challenges and the tools for instructors.
 
+use std::collections::BTreeMap;
+
 use app_logic::{
     Msg,
     features::{
         challenges::{challenge_url, shows_challenge},
+        lessons::saved_progress,
         playback::PlayerMsg,
     },
     text::localize,
@@ -77,13 +80,23 @@ fn Lessons(IndexProps { index }: &IndexProps) -> Html {
     let t = use_translation();
     let address = use_selector(|page| page.session.address.clone());
     let open = use_selector(|page| page.session.origin.lesson().map(str::to_owned));
-    let minutes = |minutes: u64| t.t(message!("lesson-minutes", minutes = minutes.to_string()));
+    let progress = use_selector(|page| {
+        let ids = page.lessons.all().map(|lesson| &lesson.id);
+        ids.map(|id| (id.clone(), saved_progress(page, id))).collect::<BTreeMap<_, _>>()
+    });
+    let note = |lesson: &lesson::Entry| match progress.get(&lesson.id) {
+        Some(saved) if saved.is_finished => format!("✓ {}", t.t(key!("lesson-finished"))),
+        Some(saved) if saved.step > 0 => {
+            t.t(message!("lesson-continue", step = saved.step.saturating_add(1)))
+        }
+        _ => t.t(message!("lesson-minutes", minutes = lesson.minutes.to_string())),
+    };
     let lesson = |lesson: &lesson::Entry| {
         html! {
             <Entry opens={Opens::Url(address.lesson_url(Some(&lesson.id)).into())}
                 test_id={format!("lesson-{}", lesson.id)}
                 title={localize(&t, &lesson.title)}
-                detail={localize(&t, &lesson.reading)} note={minutes(lesson.minutes)}
+                detail={localize(&t, &lesson.reading)} note={note(lesson)}
                 is_current={open.as_deref() == Some(lesson.id.as_str())} />
         }
     };

@@ -3,7 +3,7 @@
 use app_logic::features::lessons::LessonMsg;
 use i18n::{key, message};
 use protocol::lesson::Press;
-use ui::{Button, Icon, Menu, MenuItem, Variant};
+use ui::{Button, Icon, Menu, MenuItem, MenuSeparator, Variant};
 use yew::prelude::*;
 
 use super::panel::StepProps;
@@ -22,12 +22,12 @@ pub(super) fn StepCounter(StepProps { view }: &StepProps) -> Html {
         let is_open = is_open.clone();
         Callback::from(move |open| is_open.set(open))
     };
-    let go_to = |step| {
+    let press = |press| {
         let dispatch = dispatch.clone();
         let is_open = is_open.clone();
         Callback::from(move |_| {
             is_open.set(false);
-            dispatch.send(LessonMsg::Press(Press::Go(step)));
+            dispatch.send(LessonMsg::Press(press));
         })
     };
     html! {
@@ -42,10 +42,15 @@ pub(super) fn StepCounter(StepProps { view }: &StepProps) -> Html {
                     onclose={set_open.reform(|()| false)}>
                     for step in 0..view.steps {
                         <MenuItem test_id="lesson-go" checked={step == view.step}
-                            onclick={go_to(step)}>
+                            onclick={press(Press::Go(step))}>
                             { label(step) }
                         </MenuItem>
                     }
+                    <MenuSeparator />
+                    <MenuItem test_id="lesson-start-over" icon="reset"
+                        onclick={press(Press::StartOver)}>
+                        { t.t(key!("lesson-start-over")) }
+                    </MenuItem>
                 </Menu>
             }
         </>

@@ -53,7 +53,6 @@ notice-repeated = A newer version replayed this run, so it may differ from the o
 notice-not-repeated = Not repeated at { $at } s: { $action }.
 notice-more-not-repeated = Further actions that were not repeated: { $count }.
 notice-no-recording = This run cannot be shown: { $reason }.
-notice-run-loading = Another run is loading. Wait for it, or cancel it.
 notice-not-found = No matching event in this part of the run.
 notice-host = The host page sent an invalid request: { $reason }
 notice-file = The file cannot be used: { $reason }

@@ -53,7 +53,6 @@ notice-repeated = 此次运行由较新版本重放，可能与原来的不同�
 notice-not-repeated = 未能重新执行（{ $at } 秒）：{ $action }。
 notice-more-not-repeated = 另有 { $count } 个操作未能重新执行。
 notice-no-recording = 无法显示这次运行：{ $reason }。
-notice-run-loading = 正在加载另一次运行。请稍候，或取消加载。
 notice-not-found = 这段运行中没有发生过。
 notice-host = 宿主页面发送了无效请求：{ $reason }
 notice-file = 无法使用此文件：{ $reason }

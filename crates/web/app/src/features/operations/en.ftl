@@ -90,6 +90,7 @@ confirm-quorum-loss = This destroys the data on { $store }, and { $regions } wil
 confirm-real-disks = This restarts all stores as a new cluster, with copies of their disks in browser storage. In-flight messages are lost, and a new leader is elected.
 confirm-reset = This wipes all disks and restarts the cluster with its current settings and original stores.
 confirm-reset-step = This discards your changes and restarts the lesson step.
+confirm-reset-challenge = This deletes your moves in this challenge, and its result.
 confirm-reset-scenario = This discards your changes and restores the cluster’s initial state.
 confirm-reset-as-asked = This wipes all disks and restarts the cluster with the settings in the URL.
 discard-copy = Discard the copy

@@ -90,6 +90,7 @@ confirm-quorum-loss = 这会销毁 { $store } 上的数据，{ $regions } 将永
 confirm-real-disks = 这会用磁盘的副本重启所有节点，作为保存在浏览器里的新集群。在途消息会丢失，节点会重新选举 Leader。
 confirm-reset = 此集群的所有磁盘都将被清空。集群会以当前设置和最初的节点重新开始。
 confirm-reset-step = 你所做的更改将被丢弃，教程的当前步骤会重新开始。
+confirm-reset-challenge = 你在此挑战中的操作和结果都将被删除。
 confirm-reset-scenario = 你所做的更改将被丢弃，集群会回到预设的状态。
 confirm-reset-as-asked = 此集群的所有磁盘都将被清空。集群会以网址中的设置重新开始。
 discard-copy = 丢弃副本

@@ -41,7 +41,7 @@ fn Search() -> Html {
         let t = t.clone();
         move |page| search(page, &t, &other, &texts)
     });
-    let is_waiting = *use_selector(|page| page.finder.is_query_pending()) || awaits_passages;
+    let is_waiting = *use_selector(|page| page.finder.awaits_suggestions()) || awaits_passages;
     let has_query = !query.trim().is_empty();
     // Nothing is highlighted until the user types or presses an arrow key, so that a stray Enter
     // does not change the cluster.

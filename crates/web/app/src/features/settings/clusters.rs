@@ -6,15 +6,22 @@ use app_logic::{
 };
 use i18n::{key, message};
 use ui::{Button, Dialog, Variant};
+use wasm_bindgen::JsCast;
+use web_sys::{Element, HtmlElement};
 use yew::prelude::*;
 
-use crate::hooks::{use_dispatch, use_selector, use_translation};
+use crate::hooks::{use_dispatch, use_selector, use_translation, use_window_event};
 
 #[component]
 pub(super) fn Clusters() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let rows = use_selector(ClusterRow::all);
+    // The user may have closed or opened a cluster in another tab.
+    use_window_event("focus", {
+        let dispatch = dispatch.clone();
+        move |_| dispatch.send(ClustersMsg::Refresh)
+    });
     let note = use_selector(|page| match &page.clusters.list {
         None => message!("clusters-loading"),
         Some(Err(reason)) => message!("clusters-failed", reason = reason.as_str()),
@@ -65,12 +72,15 @@ fn Row(RowProps { row }: &RowProps) -> Html {
             <div class="clusters__actions" role="group" aria-label={name.as_str().to_owned()}>
                 if is_chosen {
                     <Button small=true variant={Variant::Danger} test_id="cluster-delete-yes"
-                        onclick={dispatch.on(ClustersMsg::Delete)}>
+                        onclick={dispatch.callback(|click: MouseEvent| {
+                            focus_neighbor(&click);
+                            ClustersMsg::Delete
+                        })}>
                         { t.t(key!("clusters-delete-yes")) }
                     </Button>
-                } else if let Some(url) = &row.url {
+                } else if let Some(open) = &row.open {
                     <Button small=true test_id="cluster-open"
-                        onclick={dispatch.on(Msg::Navigate(url.clone()))}>
+                        onclick={dispatch.on(open.clone())}>
                         { t.t(key!("clusters-open")) }
                     </Button>
                 }
@@ -82,4 +92,12 @@ fn Row(RowProps { row }: &RowProps) -> Html {
             </div>
         </li>
     }
+}
+
+/// Moves the focus from the row that is being deleted to the one that takes its place.
+fn focus_neighbor(click: &MouseEvent) -> Option<()> {
+    let row = click.target_dyn_into::<Element>()?.closest("li").ok()??;
+    let neighbor = row.next_element_sibling().or_else(|| row.previous_element_sibling())?;
+    let button = neighbor.query_selector("[data-testid=cluster-delete]").ok()??;
+    button.dyn_into::<HtmlElement>().ok()?.focus().ok()
 }

@@ -217,3 +217,4 @@ clusters-open = Open
 clusters-delete = Delete…
 clusters-delete-yes = Delete all its data
 clusters-close-first = A tab is using this cluster. Close that tab, or open another cluster in it.
+clusters-open-another = This tab is using this cluster. Open another cluster first.

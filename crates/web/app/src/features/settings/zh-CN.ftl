@@ -208,3 +208,4 @@ clusters-open = 打开
 clusters-delete = 删除…
 clusters-delete-yes = 删除其全部数据
 clusters-close-first = 有标签页正在使用此集群。请关闭该标签页，或在其中打开另一个集群。
+clusters-open-another = 本标签页正在使用此集群。请先打开另一个集群。

@@ -327,7 +327,7 @@ fn answer_query(playback: &Playback, query: Query) -> Result<Answer, QueryError>
                 .ok_or_else(|| QueryError::Disk { reason: no_position_error().to_string() })?;
             Ok(Answer::Hashes(to_hashes(&end)))
         }
-        Query::Recording => Ok(Answer::Recording(playback.encode_recording())),
+        Query::Recording | Query::Moves => Ok(Answer::Recording(playback.encode_recording())),
         Query::Disks => {
             let saved = playback.saved_state_and_disks();
             Ok(Answer::Disks(saved.map(|(_, disks)| disks).unwrap_or_default()))

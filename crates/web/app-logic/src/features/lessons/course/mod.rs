@@ -26,7 +26,7 @@ pub struct CourseTests {
     /// Whether the test files have been requested from the server.
     is_requested: bool,
     /// The name of the test to play as soon as it has loaded.
-    wanted: Option<String>,
+    pub(crate) wanted: Option<String>,
 }
 
 impl CourseTests {

@@ -2,7 +2,7 @@
 
 use frames::{action::Action, steps::Subject};
 use protocol::{
-    FromConductor, Overview, ReplayError, ReplayResult, RequestId, Run, ToConductor,
+    FromConductor, JobRun, Overview, ReplayError, ReplayResult, RequestId, Run, ToConductor,
     figure::{FigureStage, FigureStages, Panel},
     lesson::Text,
 };
@@ -331,54 +331,69 @@ fn run_loaded_after_navigating_away_is_ignored() {
         let request = dispatch(&mut model, open());
         let effects = dispatch(&mut model, msg.clone());
         answer(&mut model, &request, recorded_run());
-        assert!(sent(&effects).contains(&ToConductor::EndWatch), "{msg:?}");
+        assert!(sent(&effects).contains(&ToConductor::EndWatch(request_id(&request))), "{msg:?}");
         assert!(!model.session.shows_recording(), "{msg:?}");
     }
 }
 
 #[test]
-fn command_for_replaced_recording_does_not_reach_cluster() {
-    let commands: [Msg; 5] = [
+fn command_that_cancels_loading_is_for_the_displayed_recording() {
+    let commands: [Msg; 4] = [
         PlayerMsg::Copy(vec![Action::Crash { store: S2 }]).into(),
         PlayerMsg::OnRealDisks.into(),
         PlayerMsg::Scrub(VirtualTime::new(4_000)).into(),
         PlayerMsg::Next.into(),
-        ShareMsg::CreateLink.into(),
     ];
     for msg in commands {
         let mut model = page_with_scenario();
-        let request = dispatch(&mut model, PlayerMsg::Open(OtherRun::Recording(Vec::new())));
-        assert_eq!(dispatch(&mut model, msg.clone()), [], "{msg:?}");
-        answer(&mut model, &request, recorded_run());
-        assert_eq!(model.session.source(), Some(&Source::Shared), "{msg:?}");
+        dispatch(&mut model, PlayerMsg::Open(OtherRun::Recording(Vec::new())));
+        let runs: Vec<_> = sent(&dispatch(&mut model, msg.clone()))
+            .into_iter()
+            .filter_map(|message| match message {
+                ToConductor::Replay { run, .. } => Some(run),
+                _ => None,
+            })
+            .collect();
+        assert!(!runs.is_empty() && !runs.contains(&JobRun::Cluster), "{msg:?}");
     }
 }
 
 #[test]
-fn no_job_is_sent_while_another_run_loads() {
+fn job_names_the_displayed_run_while_another_loads() {
     let mut model = page_with_scenario();
-    dispatch(&mut model, PlayerMsg::Open(OtherRun::Recording(Vec::new())));
-    assert_eq!(sent(&dispatch(&mut model, Msg::Run(commands::SAVE_RECORDING.command()))), []);
-    dispatch(&mut model, PlayerMsg::PlayOrPause);
-    assert_eq!(sent(&model.update(Event::AdvancePlayback, 100.0)), []);
-    assert!(model.session.is_opening_run() && !model.session.is_playing());
+    let shown = JobRun::Other(model.session.recording().expect("a figure").key.request);
+    let request = dispatch(&mut model, PlayerMsg::Open(OtherRun::Recording(Vec::new())));
+    let download = sent(&dispatch(&mut model, Msg::Run(commands::SAVE_RECORDING.command())));
+    assert!(matches!(download[..], [ToConductor::Replay { run, .. }] if run == shown));
+
+    let closed = sent(&answer(&mut model, &request, recorded_run()));
+    assert!(closed.iter().any(|message| {
+        matches!(message, ToConductor::EndWatch(id) if JobRun::Other(*id) == shown)
+    }));
 }
 
 #[test]
-fn refused_download_has_a_notice_until_loading_ends() {
-    let endings: [fn(&mut Model, &[Effect]); 3] = [
-        |model, request| drop(answer(model, request, recorded_run())),
+fn displayed_run_stays_if_another_does_not_load() {
+    let endings: [fn(&mut Model, RequestId); 3] = [
+        |model, id| {
+            drop(receive(
+                model,
+                FromConductor::Replay { id, result: Err(ReplayError::NoSuchSubject) },
+            ))
+        },
         |model, _| drop(dispatch(model, PlayerMsg::Cancel)),
-        |model, _| model.session.restart_worker(),
+        |model, _| drop(dispatch(model, PlayerMsg::Next)),
     ];
     for end_loading in endings {
         let mut model = page_with_scenario();
+        let shown = model.session.source().cloned();
         let request = dispatch(&mut model, PlayerMsg::Open(OtherRun::Recording(Vec::new())));
-        dispatch(&mut model, Msg::Run(commands::SAVE_RECORDING.command()));
-        let notices: Vec<_> = model.session.notices.iter().map(|notice| &notice.what).collect();
-        assert_eq!(notices, [&PageNotice::NoMoment(ReplayError::Loading)]);
-        end_loading(&mut model, &request);
-        assert_eq!(model.session.notices, []);
+        end_loading(&mut model, request_id(&request));
+        answer(&mut model, &request, recorded_run());
+        assert_eq!(
+            (model.session.source(), model.session.is_opening_run()),
+            (shown.as_ref(), false)
+        );
     }
 }
 

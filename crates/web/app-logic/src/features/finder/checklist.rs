@@ -1,0 +1,73 @@
+//! What the user has entered in the finder. It outlives the answer, which depends on the language.
+
+use serde::{Deserialize, Serialize};
+use symptoms::Course;
+
+use crate::features::{finder::Finder, search::is_test_output};
+
+#[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) struct Checklist {
+    text: String,
+    course: Option<Course>,
+    test: Option<String>,
+    listed: Vec<String>,
+    symptom: Option<usize>,
+    cause: Option<usize>,
+    ruled_out: Vec<String>,
+}
+
+/// What lasts as long as the tab: the current checklist, and the one that a search has set aside.
+pub(crate) type SavedFinder = (Checklist, Option<Checklist>);
+
+impl Finder {
+    pub(crate) fn restored((current, earlier): SavedFinder) -> Self {
+        let mut finder = Self { earlier, ..Self::default() };
+        finder.set_checklist(current);
+        finder
+    }
+
+    /// Returns what to save, if anything has changed since the last call.
+    pub(crate) fn take_changes(&mut self) -> Option<SavedFinder> {
+        std::mem::take(&mut self.has_changes).then(|| (self.checklist(), self.earlier.clone()))
+    }
+
+    /// Whether a search has replaced output that the user had pasted.
+    #[must_use]
+    pub const fn has_earlier_output(&self) -> bool {
+        self.earlier.is_some()
+    }
+
+    /// Keeps the checklist for [`FinderMsg::Resume`](super::FinderMsg::Resume), unless `text` is
+    /// its own, or it is only another search.
+    pub(super) fn set_aside_for(&mut self, text: &str) {
+        if self.text != text && (is_test_output(&self.text) || !self.ruled_out.is_empty()) {
+            self.earlier = Some(self.checklist());
+        }
+    }
+
+    fn checklist(&self) -> Checklist {
+        Checklist {
+            text: self.text.clone(),
+            course: self.course,
+            test: self.test.clone(),
+            listed: self.listed.clone(),
+            symptom: self.symptom,
+            cause: self.cause,
+            ruled_out: self.ruled_out.clone(),
+        }
+    }
+
+    pub(super) fn set_checklist(&mut self, checklist: Checklist) {
+        Checklist {
+            text: self.text,
+            course: self.course,
+            test: self.test,
+            listed: self.listed,
+            symptom: self.symptom,
+            cause: self.cause,
+            ruled_out: self.ruled_out,
+        } = checklist;
+        self.answer = None;
+        self.is_edited = false;
+    }
+}

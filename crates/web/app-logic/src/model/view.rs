@@ -1,0 +1,279 @@
+//! The view of each run: its layout, selection and position. It is saved for the tab whenever it
+//! changes, so that leaving a run needs no code.
+
+use std::collections::BTreeSet;
+
+use protocol::{DiskKind, Goal, ReplayMoment};
+use serde::{Deserialize, Serialize};
+use types::{
+    event::EventId,
+    id::{RegionId, StoreId},
+    time::VirtualTime,
+};
+
+use crate::{
+    Model, Overlay, Page,
+    features::{
+        bugs::{BugMsg, Quiz},
+        finder::FinderMsg,
+        guide,
+        inspector::Section,
+        map::StageMode,
+        side_panel::SidePanel,
+    },
+    model::navigation::Route,
+    run::{
+        Displayed, Player, RunId, Session, Source, is_same_instant,
+        memory::tab_key,
+        opening::{Restored, Resumed},
+        speed::Speed,
+    },
+};
+
+/// The name of the entry with the URL of the user's own cluster.
+pub(super) const HOME: &str = "home";
+
+/// It is read from browser storage, so it is untrusted.
+#[derive(Debug, Clone, PartialEq, Serialize, Deserialize)]
+pub(super) struct View {
+    side_panel: SidePanel,
+    sections: BTreeSet<Section>,
+    stage: Option<StageMode>,
+    pub(super) selected: Option<StoreId>,
+    is_presenting: bool,
+    shows_finder: bool,
+    /// Whether the cluster was in browser storage.
+    is_saved: bool,
+    /// Whether the notice about deleted storage was open.
+    shows_deletion: bool,
+    /// The steps of the guide that the user has completed.
+    guide: Vec<guide::Step>,
+    quiz: Option<Quiz>,
+    pub(super) is_paused: bool,
+    pub(super) speed: Speed,
+    region: RegionId,
+    /// `None` if the user was watching a running cluster.
+    pub(super) moment: Option<Moment>,
+}
+
+/// Identifies the displayed frame.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) struct Moment {
+    event: EventId,
+    pub(super) now: VirtualTime,
+    region: RegionId,
+    /// Several waypoints can have the same time.
+    waypoint: Option<usize>,
+    /// The time at which the run ended. If it differs now, the run has changed.
+    end: VirtualTime,
+}
+
+/// Tracks saving and restoring the view of the cluster.
+#[derive(Debug, Clone, PartialEq, Default)]
+pub(super) struct Views {
+    /// The view to restore as soon as the cluster is ready.
+    pub(super) pending: Option<View>,
+    /// Whether the saved list of the user's actions is that of the cluster.
+    pub(super) has_saved_actions: bool,
+}
+
+impl View {
+    /// Returns `None` while the position is not known.
+    pub(super) fn of(page: &Page) -> Option<Self> {
+        let session = &page.session;
+        // The picture may still be catching up, and a pause would then be restored as the past.
+        let frame = session.target_frame()?;
+        let newest = session.newest_frame()?;
+        let waypoint = session.player().and_then(Player::reached_waypoint);
+        if session.is_seeking() && waypoint.is_none() {
+            return None;
+        }
+        // An embed that is out of view only waits. The past must not run away from the user.
+        let runs = session.is_running() || session.time.deferred.is_some();
+        let is_paused = !runs || !session.is_present();
+        let (event, now, region) = (frame.event, frame.now, frame.region.id);
+        Some(Self {
+            side_panel: page.side_panel,
+            sections: page.inspector.sections.clone(),
+            stage: page.stage.mode,
+            selected: session.selected(),
+            is_presenting: page.presenter.on,
+            shows_finder: page.overlay == Some(Overlay::Finder),
+            is_saved: session.is_cluster_persisted(),
+            shows_deletion: session.shows_deleted_storage(),
+            guide: page.guide.done.clone(),
+            quiz: page.bugs.quiz(session).cloned(),
+            is_paused,
+            speed: match session.player() {
+                Some(player) if session.shows_recording() => player.speed,
+                _ => session.time.cluster_speed(Some(newest)),
+            },
+            region: newest.region.id,
+            moment: is_paused.then_some(Moment { event, now, region, waypoint, end: newest.now }),
+        })
+    }
+
+    /// Whether the cluster, which the conductor has just opened, was deleted behind the user's
+    /// back. The conductor cannot tell that from one that never existed.
+    pub(super) fn was_deleted(&self, disks: &DiskKind, resumed: bool) -> bool {
+        self.shows_deletion || (self.is_saved && *disks == DiskKind::IndexedDb && !resumed)
+    }
+
+    /// Leaves out what belongs to the history entry, rather than to the run.
+    fn for_route(self, route: Route) -> Self {
+        if route == Route::History {
+            return self;
+        }
+        let [is_presenting, shows_finder, is_saved, shows_deletion] = [false; 4];
+        Self { is_presenting, shows_finder, is_saved, shows_deletion, quiz: None, ..self }
+    }
+}
+
+impl Moment {
+    fn seek(self, session: &mut Session) {
+        let goal = Goal::Moment(ReplayMoment { event: self.event, now: Some(self.now) });
+        session.seek(goal, Some(self.region));
+    }
+}
+
+fn view_key(run: &RunId) -> String {
+    tab_key(&format!("view {run}"))
+}
+
+pub(super) fn actions_key(run: &RunId) -> String {
+    tab_key(&format!("actions {run}"))
+}
+
+impl Model {
+    pub(super) fn saved_view(&self, run: &RunId, route: Route) -> Option<View> {
+        Some(self.memory.get::<View>(&view_key(run))?.for_route(route))
+    }
+
+    /// Forgets the view of a deleted cluster whose name a new one has taken.
+    pub(super) fn forget_view(&mut self, run: &RunId) {
+        self.forget(view_key(run));
+        self.forget(actions_key(run));
+    }
+
+    pub(super) fn save_view(&mut self) {
+        let session = &self.session;
+        let is_derived = session.source().is_some_and(Source::is_derived);
+        let is_ready = session.is_open() && session.opening.is_ready();
+        let is_settled = self.views.pending.is_none() && !self.is_between_runs();
+        let Some(cluster) = session.id.clone().filter(|_| is_ready && is_settled && !is_derived)
+        else {
+            return;
+        };
+        let run = session.recording().map_or(&cluster, |shown| &shown.key.id);
+        if let Some(view) = View::of(self) {
+            self.remember(view_key(run), &view);
+        }
+        if !std::mem::replace(&mut self.views.has_saved_actions, true) {
+            self.remember(actions_key(&cluster), &self.session.live.history.feed.saved_actions());
+        }
+        if !self.session.setup.embed && self.session.displayed == Displayed::Live {
+            self.remember(tab_key(HOME), &self.session.url());
+        }
+    }
+
+    /// Makes the cluster that is about to open start as `view` says.
+    pub(super) fn start_restoring(&mut self, mut view: View) {
+        let session = &mut self.page.session;
+        if session.origin.lesson().is_some() {
+            // The step determines the state of the cluster.
+            view.moment = None;
+        } else {
+            let View { is_paused, speed, region, .. } = view;
+            session.deferred.restored =
+                Some(Restored { is_paused, speed: speed.clamped(), region });
+        }
+        self.views.pending = Some(view);
+    }
+
+    /// Restores the view of the user's cluster, which has stayed open.
+    pub(super) fn return_to_cluster(&mut self, route: Route) {
+        if let Some(run) = self.session.id.clone().filter(|_| self.session.is_open()) {
+            // The page's own way back leads to the present.
+            let view = self.saved_view(&run, route);
+            let keeps_moment = route == Route::History;
+            self.views.pending =
+                view.map(|view| View { moment: view.moment.filter(|_| keeps_moment), ..view });
+        }
+    }
+
+    /// Restores the pending view once the cluster is ready.
+    pub(super) fn finish_restoring(&mut self) {
+        let is_between_runs = self.is_between_runs();
+        let Page { session, memory, .. } = &mut self.page;
+        let is_ready = session.is_open() && session.opening.is_ready();
+        let Some(frame) = session.live.newest.clone().filter(|_| is_ready) else {
+            return;
+        };
+        let has_restarted = session.deferred.restored.take().is_some();
+        let Some(mut view) = self.views.pending.take() else {
+            return;
+        };
+        let has_past = session.storage.resumed || session.resumed == Some(Resumed::Moves);
+        let actions = session.id.as_ref().and_then(|run| memory.get(&actions_key(run)));
+        if let Some(actions) = actions.filter(|_| has_restarted && has_past) {
+            session.live.history.feed.restore_actions(actions);
+        }
+        // Another tab may have advanced or reset the cluster since the view was saved.
+        if let Some(moment) = view.moment.filter(|moment| is_same_instant(moment.end, frame.now)) {
+            let is_present = (moment.event, moment.now) == (frame.event, frame.now);
+            let is_past = moment.event <= frame.event && moment.now <= frame.now && !is_present;
+            if is_past && !is_between_runs {
+                moment.seek(session);
+            }
+        }
+        view.shows_finder &= !is_between_runs;
+        self.page.guide.done.clone_from(&view.guide);
+        self.restore_layout(view);
+    }
+
+    /// Returns to where the user has left the recording that has just opened.
+    pub(super) fn restore_recording(&mut self) {
+        let session = &self.session;
+        let Some(shown) = session.recording().filter(|shown| !shown.source.is_derived()) else {
+            return;
+        };
+        let route = self.navigation.route_to(&shown.key.id);
+        let is_new_quiz = route == Route::Page && self.bugs.is_guessing(session);
+        if session.setup.embed || route == Route::Link || is_new_quiz {
+            return;
+        }
+        let Some(mut view) = self.saved_view(&shown.key.id, route) else {
+            return;
+        };
+        let end = session.newest_frame().map(|newest| newest.now);
+        let session = &mut self.page.session;
+        session.run(view.speed.clamped().into());
+        match view.moment.filter(|moment| Some(moment.end) == end && moment.now <= moment.end) {
+            Some(Moment { waypoint: Some(index), region, .. }) => {
+                session.show_waypoint(index);
+                session.show_region(region);
+            }
+            Some(moment) => moment.seek(session),
+            None => {}
+        }
+        if let Some(quiz) = view.quiz.take() {
+            self.request(BugMsg::SetQuiz(Some(quiz)));
+        }
+        self.restore_layout(view);
+    }
+
+    fn restore_layout(&mut self, view: View) {
+        let page = &mut self.page;
+        page.side_panel = view.side_panel;
+        page.inspector.sections = view.sections;
+        page.stage.mode = view.stage;
+        page.presenter.on |= view.is_presenting;
+        if let Some(store) = view.selected.filter(|store| page.cluster().store(*store).is_some()) {
+            page.session.selected = Some(store);
+        }
+        if view.shows_finder && page.overlay.is_none() {
+            page.overlay = Some(Overlay::Finder);
+            self.request(FinderMsg::Refresh);
+        }
+    }
+}
