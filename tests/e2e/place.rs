@@ -3,13 +3,9 @@
 
 use anyhow::{Result, ensure};
 use app_logic::commands::CHANGE_VOTERS;
-use frames::action::Action;
 use serde_json::Value;
 use tests::harness::{Options, Page, TIMEOUT, by, run_parallel, until};
-use types::{
-    id::StoreId,
-    store::{AdminCommand, AdminRequest},
-};
+use types::id::StoreId;
 
 use crate::{
     chromium::lessons::wait_for_lesson_step,
@@ -107,9 +103,7 @@ async fn challenge_keeps_its_win_until_the_user_starts_over() -> Result<()> {
         page.wait_for_convergence().await?;
         let [s1, s2, s3, s4, store] = [1, 2, 3, 4, 5].map(StoreId::new);
         page.partition(&[vec![s1, s2], vec![s3, s4, store]]).await?;
-        let (region, command) = (page.frame().await?.region.id, AdminCommand::Campaign);
-        let request = AdminRequest { region, command };
-        page.act(Action::Admin { store, request }).await?;
+        page.click(&by("campaign-S5")).await?;
         page.wait_for_data(&by("goal"), "reached", "true").await?;
         let paused = page.pause().await?;
         // The conductor answers in order, so these round trips ensure that the page has saved the
