@@ -173,14 +173,18 @@ mod saves {
             let name = storage::store_storage_name(&cluster_name("quorum"), store);
             blockers.push(block_writes(&name).await);
         }
-        let submitted_at = cluster.wait_for_frame("frame", |frame| Some(frame.now)).await;
+        let started_us = port::real_us();
         cluster.act(Action::Submit { command: Command::put("x", "1"), via: Some(leader) }).await;
+        let has_request = |frame: &Frame| frame.operations.last().map(|_| frame.now);
+        let submitted_at = cluster.wait_for_frame("request", has_request).await;
         let state_a_second_later = |frame: &Frame| {
             let is_later = frame.now.since(submitted_at) >= 1_000_000;
             frame.operations.last().filter(|_| is_later).map(|put| put.state.clone())
         };
         let state = cluster.wait_for_frame("later frame", state_a_second_later).await;
         assert_eq!(state, OperationState::Open);
+        // A slow disk slows the clock down, so that it causes no elections.
+        assert!(port::real_us() - started_us >= 3_000_000, "the clock did not wait for the disks");
 
         blockers.pop();
         let is_done = |frame: &Frame| {

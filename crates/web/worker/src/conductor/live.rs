@@ -37,12 +37,11 @@ use super::{
 };
 use crate::wire::{FromReplay, FromStore, Open, StoreDisk, ToReplay, ToStore};
 
-/// How long to wait for a store or disk before reporting its response as overdue, in real
-/// microseconds.
+/// How long to wait for a store before reporting its response as overdue, in real microseconds.
 const STORE_TIMEOUT_US: u64 = 100_000;
-/// Replaces [`STORE_TIMEOUT_US`] while the cluster opens or is paused. It is long because a timeout
-/// would make the run nondeterministic, and waiting does not hold up a clock that is not running.
-const PAUSED_STORE_TIMEOUT_US: u64 = 3_000_000;
+/// Replaces [`STORE_TIMEOUT_US`] for a disk write, and while the cluster opens or is paused. It is
+/// long because a timeout would make the run nondeterministic.
+const LONG_TIMEOUT_US: u64 = 3_000_000;
 /// Interval between event batches, in real microseconds. All events that became due in the interval
 /// run together and produce one UI frame, because a timer wakeup costs more than processing the
 /// events.
@@ -605,13 +604,10 @@ impl Live {
         for wait in pending {
             self.waits.entry(wait).or_insert(real_us);
         }
-        let timeout_us = self.io_timeout_us();
-        let late: Vec<PendingIo> = self
-            .waits
-            .extract_if(.., |_, since_us| real_us.saturating_sub(*since_us) >= timeout_us)
-            .map(|(pending, _)| pending)
-            .collect();
+        let overdue = self.io_deadlines_us().filter(|(_, deadline_us)| real_us >= *deadline_us);
+        let late: Vec<PendingIo> = overdue.map(|(pending, _)| pending).collect();
         for pending in &late {
+            self.waits.remove(pending);
             report_late(&mut self.conductor, *pending);
             self.frames.stale = true;
         }
@@ -619,15 +615,24 @@ impl Live {
         !late.is_empty()
     }
 
+    /// Each response that blocks the clock, with the real time at which it is late.
+    fn io_deadlines_us(&self) -> impl Iterator<Item = (PendingIo, u64)> {
+        self.waits.iter().map(|(wait, since_us)| (*wait, since_us + self.io_timeout_us(*wait)))
+    }
+
     /// Returns the timeout for a store or a disk, in real microseconds.
-    const fn io_timeout_us(&self) -> u64 {
+    fn io_timeout_us(&self, pending: PendingIo) -> u64 {
+        // The stores' flushes queue up for one real disk. If the clock ran on, each election on a
+        // slow disk would time out before its votes are saved, and add to that queue.
+        let is_flushing = matches!(pending, PendingIo::Disk { .. }) && self.full_writers.is_empty();
         // The automatic speed promises no rate, so a busy computer need not change the run.
         let is_slowed = self.clock.is_auto() && self.clock.speed_permille() < 1_000;
+        let is_opening = self.conductor.event().seq == 0;
         if self.is_simulated {
             // Simulated stores respond synchronously, so waiting longer cannot help.
             0
-        } else if self.conductor.event().seq == 0 || !self.clock.is_running() || is_slowed {
-            PAUSED_STORE_TIMEOUT_US
+        } else if is_opening || !self.clock.is_running() || is_slowed || is_flushing {
+            LONG_TIMEOUT_US
         } else {
             STORE_TIMEOUT_US
         }
@@ -742,7 +747,7 @@ impl Live {
         if self.is_busy {
             return Some(0);
         }
-        let io_timeout = self.waits.values().min().map(|since_us| since_us + self.io_timeout_us());
+        let io_timeout = self.io_deadlines_us().map(|(_, deadline_us)| deadline_us).min();
         let save = if self.conductor.is_round_open() {
             None
         } else {
