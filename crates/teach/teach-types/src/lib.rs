@@ -9,6 +9,8 @@ pub mod demo;
 pub mod figure;
 pub mod lesson;
 pub mod link;
+#[cfg(test)]
+mod link_guards;
 pub mod scenario;
 pub mod shared_figure;
 pub mod submissions;

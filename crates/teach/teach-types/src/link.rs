@@ -78,17 +78,18 @@ pub struct FoundLink {
 /// Finds the share links in `text`, also if they are wrapped, or rewritten by a mail filter.
 #[must_use]
 pub fn find_links(text: &str) -> Vec<FoundLink> {
-    let mut links: Vec<FoundLink> = Vec::new();
+    let mut links = Vec::new();
+    let mut after_last = 0;
     for (at, _) in text.match_indices(['#', '%', '*', '-']) {
-        let after_last = links.last().map_or(0, |link| link.range.end);
         let Some(prefix) = prefix_of(&text[at..]).filter(|_| at >= after_last) else { continue };
         let before = &text[after_last..at];
         let word = before.rsplit(|ch: char| !ch.is_ascii_graphic()).next().unwrap_or_default();
         let start = at - word.len() + scheme_position(word).unwrap_or(word.len());
         let (length, fragment) = read_fragment(prefix, &text[at + prefix.len()..]);
+        after_last = at + prefix.len() + length;
         // A sentence can mention the prefix.
         if start < at || fragment != PREFIX {
-            links.push(FoundLink { range: start..at + prefix.len() + length, fragment });
+            links.push(FoundLink { range: start..after_last, fragment });
         }
     }
     links
