@@ -3,6 +3,8 @@
 mod captions;
 pub(crate) mod explore;
 mod figure;
+#[cfg(test)]
+mod guards;
 pub mod host;
 mod update;
 

@@ -230,7 +230,8 @@ fn control_player(run: Run, session: &Session, requests: &mut Requests) {
 
 /// Performs the actions of one request, unless one of them is not allowed.
 fn perform(id: RequestId, actions: Vec<Action>, session: &Session, requests: &mut Requests) {
-    let can_act = session.can_act() || session.shows_figure();
+    let is_undoing = session.queries.is_pending(&Purpose::Undo);
+    let can_act = (session.can_act() || session.shows_figure()) && !is_undoing;
     if actions.is_empty() {
         requests.push(success(id));
     } else if !actions.iter().all(|action| session.allows(action)) {

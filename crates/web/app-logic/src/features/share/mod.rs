@@ -1,6 +1,8 @@
 //! Links to a moment of a run, and to a figure that is made from the run.
 
 mod figure;
+#[cfg(test)]
+mod guards;
 pub(crate) mod update;
 
 use self::figure::{Draft, Edits};
