@@ -47,7 +47,8 @@ export function elementHtml(figure) {
 
 /** Needs scripts, but adapts its height on any page. */
 export function scriptHtml(figure) {
-  return `<script src="${PLAYGROUND_URL}embed.js" defer></script>\n${elementHtml(figure)}`;
+  const url = escapeHtml(`${PLAYGROUND_URL}embed.js`);
+  return `<script src="${url}" defer></script>\n${elementHtml(figure)}`;
 }
 
 /** Creates a block with a label, the text `html` and a button that copies it. */

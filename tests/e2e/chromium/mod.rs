@@ -7,6 +7,7 @@ pub(crate) mod checks;
 pub(crate) mod commands;
 pub(crate) mod course;
 pub(crate) mod devices;
+mod embed_guards;
 pub(crate) mod explanations;
 pub(crate) mod finder;
 pub(crate) mod first_visit;
