@@ -140,7 +140,7 @@ fn leave(user: &mut User, browser: &mut Browser) -> &'static str {
         }
         "lesson" => browser.send(Msg::Navigate(address.lesson_url(Some(LESSON)))),
         "challenge" => {
-            browser.send(Msg::Navigate(challenge_url(&address, user.pick::<&str>(&CHALLENGES))))
+            browser.send(Msg::Navigate(challenge_url(&address, user.pick::<&str>(&CHALLENGES))));
         }
         "demo" if matches!(browser.page.session.source(), Some(Source::Bug { .. })) => {
             browser.send(BugMsg::Switch);
@@ -232,7 +232,10 @@ fn finder_keeps_its_checklist_in_another_language_and_behind_a_search_result() {
 
     browser.send(SearchMsg::Type("find no region".to_owned()));
     browser.send(SearchMsg::Symptom(0));
+    browser.send(Msg::Close);
     assert_eq!(browser.page.finder.text, "find no region");
+    use_finder(&mut User::new(1), &mut browser);
+    browser.send(SearchMsg::Lookup("index out of range".to_owned()));
     browser.reload();
     browser.send(FinderMsg::Resume);
     assert_eq!(describe_finder(&browser.page), checklist);
@@ -243,7 +246,11 @@ fn back_leaves_a_pasted_link_and_a_dropped_file() {
     let mut browser = open("?cluster=mine");
     browser.send(ShareMsg::CreateLink);
     let link = SharedMoment::new(&browser.page).expect("the link is ready").url("");
+    browser.paste_fragment(&link[..link.len() / 2]);
+    assert_eq!(browser.page.session.notices.len(), 1);
+    browser.go(-1);
     browser.paste_fragment(&link);
+    assert_eq!(browser.page.session.notices, []);
     assert_eq!(browser.page.session.source(), Some(&Source::Shared));
     let text = include_str!("../../../../../tests/fixtures/violation.toml");
     browser.send(PlayerMsg::OpenFile(text.to_owned()));

@@ -102,6 +102,7 @@ impl Model {
             return;
         }
         if self.attempt.hints != self.autosave.hints {
+            self.autosave.on_move();
             self.store_moves();
         }
         let Self { page: Page { session, real_ms, .. }, autosave, .. } = self;

@@ -104,6 +104,8 @@ impl Model {
         session.deferred.run = target.deferred.run;
         session.deferred.at = target.deferred.at;
         session.deferred.view = target.deferred.view;
+        // Those are about the previous URL.
+        session.notices.retain(|notice| !matches!(notice.what, PageNotice::Value(_)));
         setup.errors.into_iter().for_each(|error| session.notify(PageNotice::Value(error)));
         self.page.overlay = None;
         self.page.course.wanted = None;

@@ -333,7 +333,8 @@ fn idle_tab_does_not_replace_the_moves_of_another() {
     model.update(Event::StoredElsewhere { key, value: Some("other".to_owned()) }, 0.0);
     let messages = pause_ahead_of_picture(&mut model, 9_000);
     assert_eq!(lasting_entries(record(&mut model, &messages, vec![8])), []);
-    assert_eq!(lasting_entries(make_move(&mut model, vec![9])).len(), 1);
+    let effects = dispatch(&mut model, ChallengeMsg::Hint);
+    assert_eq!(lasting_entries(effects).len(), 1);
 }
 
 #[test]

@@ -40,7 +40,10 @@ impl Finder {
     /// Keeps the checklist for [`FinderMsg::Resume`](super::FinderMsg::Resume), unless `text` is
     /// its own, or it is only another search.
     pub(super) fn set_aside_for(&mut self, text: &str) {
-        if self.text != text && (is_test_output(&self.text) || !self.ruled_out.is_empty()) {
+        // The ticks of a search must not displace pasted output.
+        let has_room = self.earlier.as_ref().is_none_or(|earlier| !is_test_output(&earlier.text));
+        let is_work = is_test_output(&self.text) || has_room && !self.ruled_out.is_empty();
+        if self.text != text && is_work {
             self.earlier = Some(self.checklist());
         }
     }

@@ -12,7 +12,7 @@ use types::{
 
 use super::*;
 use crate::{
-    Model, Msg, Overlay,
+    Msg, Overlay,
     commands::tests::{dispatch_actions, open_page},
     features::{
         logs::Direction,
