@@ -378,7 +378,7 @@ fn displayed_run_stays_if_another_does_not_load() {
             drop(receive(
                 model,
                 FromConductor::Replay { id, result: Err(ReplayError::NoSuchSubject) },
-            ))
+            ));
         },
         |model, _| drop(dispatch(model, PlayerMsg::Cancel)),
         |model, _| drop(dispatch(model, PlayerMsg::Next)),
