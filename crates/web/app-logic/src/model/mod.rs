@@ -136,7 +136,10 @@ impl Model {
                 session.expire_pending_speed();
                 self.request(InspectorMsg::Poll);
             }
-            Event::PageHide => session.effects.push(Effect::StopWorker),
+            Event::PageHide => {
+                session.effects.push(Effect::StopWorker);
+                self.save_view_again();
+            }
             Event::PageRestored => {
                 if session.phase != Phase::BadUrl && session.setup.content != Content::Submissions {
                     self.request(LifecycleMsg::Reload);

@@ -155,6 +155,13 @@ impl Model {
         self.forget(actions_key(run));
     }
 
+    /// Clearing the site's data also removes the view, which the next page needs to notice that.
+    pub(super) fn save_view_again(&mut self) {
+        if let Some(run) = &self.page.session.id {
+            self.page.memory.set(view_key(run), None);
+        }
+    }
+
     pub(super) fn save_view(&mut self) {
         let session = &self.session;
         let is_derived = session.source().is_some_and(Source::is_derived);
