@@ -53,7 +53,10 @@ async fn earlier_disks_go_to_one_embed_only() -> Result<()> {
         let second = "const embed = document.querySelectorAll('raft-playground')[1];
             embed.scrollIntoView();
             return (await embed.ask('state')).stores.map((store) => store.runs);";
-        ensure!(page.eval_async::<[bool; 3]>(second, &[]).await? == healthy);
+        until("the stores of the second embed have started", TIMEOUT, || async {
+            Ok((page.eval_async::<[bool; 3]>(second, &[]).await? == healthy).then_some(()))
+        })
+        .await?;
         wait_for_running_stores(&page, json!([crashed, healthy])).await
     })
     .await

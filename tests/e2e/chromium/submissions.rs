@@ -19,9 +19,6 @@ use crate::element::open_course_page;
 const SOLVE_CHALLENGE: &str = "
     document.querySelector('raft-playground').outerHTML = a[0];
     const cluster = document.querySelector('raft-playground');
-    // An embed with the same URL would continue with the previous student's moves.
-    window.students = (window.students ?? 0) + 1;
-    cluster.title = `Student ${window.students}`;
     const decided = new Promise((resolve) => cluster.addEventListener('goal', resolve));
     let link = null;
     for (const line of a[1]) {
@@ -81,7 +78,13 @@ pub(crate) async fn solve_challenge(
     element: &str,
     lines: &[&str],
 ) -> Result<Submission> {
-    page.eval_async(SOLVE_CHALLENGE, &[json!(element), json!(lines)]).await
+    let submission = page.eval_async(SOLVE_CHALLENGE, &[json!(element), json!(lines)]).await?;
+    // The next student has another browser, which knows nothing of these moves.
+    page.enter_embed("raft-playground").await?;
+    let forget = "Storage.prototype.setItem = () => {}; localStorage.clear()";
+    page.eval::<Value>(forget, &[]).await?;
+    page.session.driver.enter_default_frame().await?;
+    Ok(submission)
 }
 
 pub(crate) async fn open_checker(fixture: &Fixture, page: &Page, query: &str) -> Result<()> {
