@@ -85,7 +85,7 @@ async fn step_counter_jumps_to_a_step() {
     show(&mut page, first_step()).await;
     assert_eq!(page.text(&by("lesson-steps")), "Step 1 of 3");
     page.click(&by("lesson-steps")).await;
-    page.click(&(by("lesson-go") + ":last-of-type")).await;
+    page.click(&(by("lesson-go") + ":nth-of-type(3)")).await;
     assert!(has_pressed(&mut page, Press::Go(2)));
     assert!(!page.has_element(&by("menu")));
 }
