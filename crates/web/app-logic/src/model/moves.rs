@@ -19,7 +19,7 @@ use crate::{
 
 /// How often a running challenge is saved while the user is idle, in real milliseconds.
 const SAVE_INTERVAL_MS: f64 = 2_000.0;
-/// The space for the moves of all challenges, in bytes. One challenge usually takes 3 KB.
+/// The space for the moves of all challenges, in bytes.
 const BUDGET_BYTES: usize = 1_000_000;
 /// The size of the largest recording that is saved, in bytes. Base64 adds a third.
 const MAX_RECORDING_BYTES: usize = 300_000;

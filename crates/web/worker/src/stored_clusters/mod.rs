@@ -219,7 +219,7 @@ pub(crate) async fn list_stores(cluster: &ClusterName) -> Result<Vec<StoreId>, D
 /// Deletes a cluster, unless it is open. The original that it was imported from goes first, because
 /// it would otherwise be imported again.
 pub(crate) async fn delete_cluster(cluster: &ClusterName) -> Result<(), DiskError> {
-    // Whoever lists the clusters holds each lock for a moment.
+    // Listing the clusters holds each lock for a moment.
     let Some(_lock) = lock_soon(cluster).await? else {
         return Ok(());
     };
