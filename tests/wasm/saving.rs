@@ -193,6 +193,28 @@ mod saves {
         cluster.wait_for_frame("response", is_done).await;
     }
 
+    #[wasm_bindgen_test]
+    async fn reload_does_not_record_known_rows_again() {
+        const VALUE_BYTES: usize = 200_000;
+        let mut cluster = LiveCluster::start("shared", three_replica_settings(3)).await;
+        cluster.wait_for_leader().await;
+        cluster.put("x", "1".repeat(VALUE_BYTES).leak()).await;
+        let mut sizes = Vec::new();
+        for latency in [21, 22, 23] {
+            cluster.pause_when_converged().await;
+            save_latency(&cluster, latency).await;
+            let Answer::Recording(bytes) = cluster.query(Query::Recording).await else {
+                panic!("expected the recording");
+            };
+            Recording::decode(&bytes).expect("the recording is valid");
+            sizes.push(bytes.len());
+            cluster = cluster.reload().await;
+            cluster.play().await;
+            cluster.wait_for_leader().await;
+        }
+        assert!(sizes[2] - sizes[1] < VALUE_BYTES, "{sizes:?}");
+    }
+
     /// Otherwise, two runs could record the same segment.
     #[wasm_bindgen_test]
     async fn cluster_opens_only_after_its_segment_is_saved() {

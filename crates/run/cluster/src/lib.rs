@@ -49,7 +49,7 @@ pub use crate::memory_host::{MemoryHost, Report, report_late};
 pub use crate::network::NetworkCounts;
 pub use crate::recording::{
     Checkpoint, ExternalInput, MAX_CHUNK_BYTES, MAX_INSTANT, MAX_WRITE_SEQ, OutputHash, Position,
-    RECORDING_VERSION, RecordedInput, Recording, RecordingError, Segment,
+    RECORDING_VERSION, RecordedInput, Recording, RecordingError, RecordingIndex, Segment,
 };
 pub use crate::round::{Delivery, HostEffect, Next, Round, StoreRequest};
 pub use crate::saved::{

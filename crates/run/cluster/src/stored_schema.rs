@@ -19,7 +19,10 @@ use types::{
 
 use crate::{
     ClientInput, ClientLoop, ExternalInput, KeyChoice, RECORDING_VERSION, SAVED_VERSION,
-    SavedCluster, SavedProcessState, recording::Record, saved::implied_settings,
+    SavedCluster, SavedProcessState,
+    recording::{Piece, Record},
+    replay::OmittedDisks,
+    saved::implied_settings,
 };
 
 /// The enums that both formats contain.
@@ -65,7 +68,9 @@ fn recording_format_is_unchanged() {
         .with::<RowKey>()
         .with::<ClientInput>()
         .with::<ExternalInput>()
+        .with::<Piece>()
         .with::<Record>()
+        .with::<OmittedDisks>()
         .assert_unchanged("recording", RECORDING_VERSION.into());
 }
 

@@ -17,6 +17,8 @@ pub const PREFIX: &str = "#run=";
 /// Maximum length of an encoded run, in characters. Many chat and email clients truncate longer
 /// links.
 pub const MAX_LENGTH: usize = 8_000;
+/// The longest run that fits into [`MAX_LENGTH`] with its length and checksum, in bytes.
+pub const MAX_RUN_BYTES: usize = (MAX_LENGTH - PREFIX.len()) * 3 / 4 - 8;
 
 /// A link that was cut off or extended can end in the middle of a byte.
 const BASE64: GeneralPurpose =
@@ -111,8 +113,14 @@ fn scheme_position(word: &str) -> Option<usize> {
 fn read_fragment(prefix: &str, text: &str) -> (usize, String) {
     let first_line = url_length(text);
     let mut end = first_line;
+    let mut digit_count = None;
     for _ in 0..MAX_LINES {
-        let result = decode_run(&digits(prefix, &text[..end]));
+        let digits = digits(prefix, &text[..end]);
+        // No later line can continue a link that this one did not.
+        if digit_count.replace(digits.len()) == Some(digits.len()) {
+            break;
+        }
+        let result = decode_run(&digits);
         let next = text[end..].trim_start();
         match (result, url_length(next)) {
             (Ok(run), _) => {
@@ -225,6 +233,20 @@ mod tests {
         }
         assert_eq!(find_links(&url.repeat(2)).len(), 2);
         assert_eq!(find_links(&format!("{} Ada", &url[..60]))[0].range, 0..60);
+    }
+
+    #[test]
+    fn longest_run_fits_exactly() {
+        let fits = |bytes| encode_fragment(&vec![0; bytes]).len() <= MAX_LENGTH;
+        assert!(fits(MAX_RUN_BYTES) && !fits(MAX_RUN_BYTES + 1));
+    }
+
+    /// In quadratic time, each of these would take minutes.
+    #[test]
+    fn repeated_prefixes_are_scanned_once() {
+        for mention in ["*run=", "#run=|"] {
+            assert_eq!(find_links(&mention.repeat(200_000)), []);
+        }
     }
 
     #[test]

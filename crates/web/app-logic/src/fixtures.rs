@@ -67,6 +67,7 @@ pub(crate) fn store(id: u64) -> StoreFrame {
         progress: Vec::new(),
         received_at: Vec::new(),
         writing: None,
+        written: types::id::WriteSeq::ZERO,
         writes_per_second: 0,
     }
 }

@@ -49,7 +49,7 @@ pub enum JobRecording {
     /// No recording is sent: the job uses the one that its run has, or generates its own.
     Known,
     /// A different recording, in the download format.
-    Other(Vec<u8>),
+    Other(#[serde(with = "serde_bytes")] Vec<u8>),
     /// The run's recording, extended with new chunks.
     Continued {
         /// Sequence number of the first new chunk.

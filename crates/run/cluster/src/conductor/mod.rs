@@ -49,7 +49,7 @@ use crate::{
     network::{Network, NetworkCounts},
     projection::{Actors, Deliveries, Projection},
     queue::{Event, Queue, ceil_ms},
-    recording::{Checkpoint, ExternalInput, OutputHash, Position, Recorder},
+    recording::{Checkpoint, ExternalInput, OutputHash, Position, Recorder, RecordingIndex},
     request_costs::RequestCosts,
     rng::Rng,
     round::{HostEffect, Round},
@@ -435,9 +435,15 @@ impl Conductor {
     /// Takes the bytes recorded since the last call. Returns an empty vector while a round is open.
     /// Concatenating the chunks of all segments yields the recording.
     pub fn take_chunk(&mut self) -> Vec<u8> {
+        self.take_chunk_after(None)
+    }
+
+    /// Like [`Conductor::take_chunk`], but omits what the chunks in `index` contain. The index must
+    /// have seen every chunk of this segment.
+    pub fn take_chunk_after(&mut self, index: Option<&mut RecordingIndex>) -> Vec<u8> {
         let checkpoint = Checkpoint { seq: self.event.seq, now: self.now, run_hash: self.run_hash };
         match &mut self.recorder {
-            Some(recorder) if self.round.is_none() => recorder.take_chunk(checkpoint),
+            Some(recorder) if self.round.is_none() => recorder.take_chunk(checkpoint, index),
             _ => Vec::new(),
         }
     }

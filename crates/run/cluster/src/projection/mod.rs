@@ -59,8 +59,9 @@ pub(crate) struct Projection {
     frozen: SortedSet<(RegionId, RegionEpoch)>,
     logs: SortedMap<(RegionId, StoreId), LogTail>,
     data: ClusterData,
-    /// For each store, the times at which its writes became durable during the last second.
-    durable_at: SortedMap<StoreId, VecDeque<VirtualTime>>,
+    /// For each store, its latest durable write, and the times at which its writes became durable
+    /// during the last second.
+    durable_at: SortedMap<StoreId, (WriteSeq, VecDeque<VirtualTime>)>,
     /// The injected bug that each store reported, if any.
     rules: SortedMap<StoreId, Option<String>>,
     lost: VecDeque<LostMessage>,
@@ -453,7 +454,8 @@ impl Projection {
     /// Records that a write on `store` became durable.
     pub(crate) fn on_durable(&mut self, store: StoreId, seq: WriteSeq, at: VirtualTime) {
         self.data.on_durable(store, seq);
-        let instants = self.durable_at.entry(store).or_default();
+        let (written, instants) = self.durable_at.entry(store).or_default();
+        *written = seq;
         instants.push_back(at);
         drop_times_older_than_one_second(instants, at);
     }
@@ -535,7 +537,8 @@ impl Projection {
             frame.is_frozen = self.is_frozen(region);
             frame.summaries = self.summaries(region.id, &frame);
         }
-        if let Some(instants) = self.durable_at.get_mut(&store) {
+        if let Some((written, instants)) = self.durable_at.get_mut(&store) {
+            frame.written = *written;
             drop_times_older_than_one_second(instants, now);
             frame.writes_per_second = u32::try_from(instants.len()).unwrap_or(u32::MAX);
         }

@@ -7,30 +7,36 @@ use frames::action::Action;
 use miniz_oxide::{deflate::compress_to_vec, inflate::decompress_to_vec_with_limit};
 
 use super::{
-    ExternalInput, MAX_CHUNK_BYTES, Record, RecordedInput, Recording, RecordingError, encode_chunk,
+    ExternalInput, MAX_CHUNK_BYTES, Record, RecordedInput, Recording, RecordingError,
+    RecordingIndex, encode_chunk,
 };
 
 const MAGIC: [u8; 4] = *b"RPln";
 /// The maximum compression level.
 const COMPRESSION_LEVEL: u8 = 10;
 
+pub(crate) fn compress_link(bytes: &[u8]) -> Vec<u8> {
+    [&MAGIC[..], &compress_to_vec(bytes, COMPRESSION_LEVEL)].concat()
+}
+
 impl Recording {
     /// Encodes the recording for a share link. Decode it with [`Recording::decode_any`].
     #[must_use]
     pub fn encode_link(&self) -> Vec<u8> {
-        [&MAGIC[..], &compress_to_vec(&self.encode(), COMPRESSION_LEVEL)].concat()
+        compress_link(&self.encode())
     }
 
     /// Encodes the recording as chunks, omitting the output hashes.
     #[must_use]
     pub fn encode(&self) -> Vec<u8> {
         let mut bytes = Vec::new();
+        let mut index = RecordingIndex::default();
         for segment in &self.segments {
             let mut records =
                 vec![Record::start(segment.engine_version, segment.start_hash, &segment.saved)];
             records.extend(segment.inputs.iter().cloned().map(Record::Input));
             records.push(Record::Checkpoint(segment.end));
-            bytes.extend(encode_chunk(segment.segment, 0, &records));
+            bytes.extend(encode_chunk(segment.segment, 0, &index.share(segment.segment, records)));
         }
         bytes
     }

@@ -4,6 +4,8 @@
 //! | --- | --- |
 //! | 7 | The engine's version, and a cluster with positional settings |
 //! | 8 | The engine's version, the run hash, and a cluster with its own version |
+//!
+//! Version 9 only adds the records that refer to earlier ones, so version 8 needs no conversion.
 
 use std::borrow::Cow;
 

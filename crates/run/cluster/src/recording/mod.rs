@@ -29,9 +29,16 @@ use crate::{
 
 mod link;
 mod migration;
+mod sharing;
+
+pub use self::sharing::RecordingIndex;
+pub(crate) use self::{
+    link::compress_link,
+    sharing::{Assembler, Piece, difference},
+};
 
 /// The version of the recording format that this release writes.
-pub const RECORDING_VERSION: u16 = 8;
+pub const RECORDING_VERSION: u16 = 9;
 /// The maximum size of a chunk's payload, in bytes.
 pub const MAX_CHUNK_BYTES: usize = 256 << 20;
 /// The latest time that a recording may contain: about 35 years.
@@ -78,6 +85,33 @@ pub enum ExternalInput {
     Client(ClientInput),
     /// The host read the disk of a store that was down at the start of the segment.
     DiskRead { store: StoreId, image: DiskImage },
+}
+
+impl ExternalInput {
+    /// The disk that this input contains, and its store.
+    pub(crate) const fn image(&self) -> Option<(StoreId, &DiskImage)> {
+        match self {
+            Self::DiskRead { store, image } | Self::Loaded { store, image: Some(image), .. } => {
+                Some((*store, image))
+            }
+            _ => None,
+        }
+    }
+
+    pub(crate) const fn image_mut(&mut self) -> Option<(StoreId, &mut DiskImage)> {
+        match self {
+            Self::DiskRead { store, image } | Self::Loaded { store, image: Some(image), .. } => {
+                Some((*store, image))
+            }
+            _ => None,
+        }
+    }
+}
+
+/// The disk that `store` has when it first appears in `inputs`.
+pub(crate) fn first_image(inputs: &[RecordedInput], store: StoreId) -> Option<&DiskImage> {
+    let mut images = inputs.iter().filter_map(|recorded| recorded.input.image());
+    images.find(|(owner, _)| *owner == store).map(|(_, image)| image)
 }
 
 /// A point in the run between two calls to the conductor.
@@ -140,6 +174,12 @@ pub(crate) enum Record {
     Output(OutputHash),
     /// The last record of a chunk. If later chunks are missing, the segment ends here.
     Checkpoint(Checkpoint),
+    /// The disk image of the preceding input, which has an empty one in its place.
+    Image(Vec<Piece>),
+    /// The cluster starts with the same operations as in this earlier segment.
+    Operations {
+        segment: u32,
+    },
 }
 
 impl Record {
@@ -312,6 +352,7 @@ impl Recording {
         mut open: Option<Builder>,
         bytes: &[u8],
     ) -> Result<Self, RecordingError> {
+        let mut assembler = Assembler::new();
         let mut at = 0;
         while at < bytes.len() {
             let Some((chunk, end)) = Chunk::parse(bytes, at)? else {
@@ -336,7 +377,7 @@ impl Recording {
             }
             builder.next_chunk += 1;
             for record in chunk.decode_records()? {
-                builder.push_record(record)?;
+                builder.push_record(record, &segments, &mut assembler)?;
             }
         }
         if let Some(builder) = open {
@@ -380,14 +421,19 @@ impl Builder {
         Self { segment, ..Self::default() }
     }
 
-    fn push_record(&mut self, record: Record) -> Result<(), RecordingError> {
-        let inconsistent = |reason| Err(RecordingError::inconsistent(self.segment, reason));
+    fn push_record(
+        &mut self,
+        record: Record,
+        earlier: &[Segment],
+        assembler: &mut Assembler,
+    ) -> Result<(), RecordingError> {
+        let segment = self.segment;
+        let inconsistent = |reason| Err(RecordingError::inconsistent(segment, reason));
         if self.start.is_none() != matches!(record, Record::Start { .. }) {
             return inconsistent("its start record is misplaced or duplicated");
         }
         match record {
             Record::Start { engine_version, run_hash, saved } => {
-                let segment = self.segment;
                 let saved = SavedCluster::decode(&saved)
                     .map_err(|error| RecordingError::of_saved(segment, error))?;
                 if saved.segment.checked_add(1) != Some(segment) {
@@ -422,8 +468,43 @@ impl Builder {
                 }
                 self.end = Some(checkpoint);
             }
+            Record::Image(pieces) => {
+                if self.restore_image(&pieces, earlier, assembler).is_none() {
+                    return inconsistent("a disk refers to missing rows, or to too many");
+                }
+            }
+            Record::Operations { segment } => {
+                if self.restore_operations(segment, earlier).is_none() {
+                    return inconsistent("it refers to missing operations");
+                }
+            }
         }
         Ok(())
+    }
+
+    fn restore_image(
+        &mut self,
+        pieces: &[Piece],
+        earlier: &[Segment],
+        assembler: &mut Assembler,
+    ) -> Option<()> {
+        let (last, before) = self.inputs.split_last_mut()?;
+        let before = &*before;
+        let find = |segment, store| {
+            if segment == self.segment {
+                first_image(before, store)
+            } else {
+                first_image(&find_segment(earlier, segment)?.inputs, store)
+            }
+        };
+        *last.input.image_mut()?.1 = assembler.assemble(pieces, find)?;
+        Some(())
+    }
+
+    fn restore_operations(&mut self, segment: u32, earlier: &[Segment]) -> Option<()> {
+        let (.., saved) = self.start.as_mut()?;
+        saved.operations.clone_from(&find_segment(earlier, segment)?.saved.operations);
+        saved.check().ok()
     }
 
     fn finish(self) -> Result<Segment, RecordingError> {
@@ -446,6 +527,10 @@ impl Builder {
             end,
         })
     }
+}
+
+fn find_segment(segments: &[Segment], number: u32) -> Option<&Segment> {
+    segments.get(segments.binary_search_by_key(&number, |segment| segment.segment).ok()?)
 }
 
 impl Position {
@@ -479,16 +564,23 @@ impl Recorder {
     }
 
     /// Encodes the next chunk, ending with `checkpoint`. Returns no bytes if nothing new was
-    /// recorded.
-    pub(crate) fn take_chunk(&mut self, checkpoint: Checkpoint) -> Vec<u8> {
+    /// recorded. With an `index` of all earlier chunks, it omits what they contain.
+    pub(crate) fn take_chunk(
+        &mut self,
+        checkpoint: Checkpoint,
+        index: Option<&mut RecordingIndex>,
+    ) -> Vec<u8> {
         if self.pending.is_empty() && self.written == Some(checkpoint) {
             return Vec::new();
         }
         self.written = Some(checkpoint);
         self.pending.push(Record::Checkpoint(checkpoint));
-        let bytes = encode_chunk(self.segment, self.chunks, &self.pending);
+        let mut records = std::mem::take(&mut self.pending);
+        if let Some(index) = index {
+            records = index.share(self.segment, records);
+        }
+        let bytes = encode_chunk(self.segment, self.chunks, &records);
         self.chunks += 1;
-        self.pending.clear();
         bytes
     }
 

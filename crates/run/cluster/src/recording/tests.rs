@@ -114,3 +114,30 @@ fn engine_before_the_promise_is_from_older_release() {
     chunk[4] = 7;
     assert_eq!(Recording::decode(&chunk), Err(OtherRelease::Older.into()));
 }
+
+#[test]
+fn decode_rejects_bad_references() {
+    let (store, at) = (StoreId::new(1), Position { seq: 0, closed: true, now: VirtualTime::ZERO });
+    let read = |store, image| {
+        Record::Input(RecordedInput { at, input: ExternalInput::DiskRead { store, image } })
+    };
+    let row = raftstore::image::unreadable().rows.remove(0);
+    let refer = |reference| {
+        let first = read(store, DiskImage { rows: vec![row.clone(); 5_000] });
+        let second = read(store.next(), DiskImage::default());
+        decode_as_chunk(&[start_record(), first, second, reference, checkpoint_record(0, 0)])
+    };
+    let image = |segment, start, len, count| {
+        Record::Image(vec![Piece::Shared { segment, store, start, len }; count])
+    };
+    assert!(refer(image(1, 1, 4_999, 1)).is_ok());
+    for reference in [
+        image(1, 1, 5_000, 1),
+        image(1, u32::MAX, u32::MAX, 1),
+        image(2, 0, 1, 1),
+        image(1, 0, 5_000, 5_000),
+        Record::Operations { segment: 1 },
+    ] {
+        assert!(matches!(refer(reference), Err(RecordingError::Inconsistent { .. })));
+    }
+}

@@ -9,6 +9,7 @@ mod branch;
 mod continuation;
 mod feed;
 mod observation;
+mod omitted_disks;
 mod playback;
 mod repetition;
 mod steps;
@@ -39,8 +40,12 @@ use crate::{
 
 pub use continuation::{Continuation, Continued};
 pub use feed::{Fed, Feed};
+pub use omitted_disks::{decode_link, decode_without_disks, encode_link_without_disks};
 pub use playback::{Goal, Playback, SeekError};
 pub use repetition::repeat;
+
+#[cfg(test)]
+pub(crate) use omitted_disks::OmittedDisks;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct Replayed {

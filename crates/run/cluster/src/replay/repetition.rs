@@ -2,13 +2,13 @@
 
 use frames::{MAX_FRAME_OPERATIONS, Repetition, TimedAction};
 use raftstore::image::{self, MemoryDisk};
-use types::{ENGINE_VERSION, disk::DiskImage, event::EventId, id::StoreId, release::OtherRelease};
+use types::{ENGINE_VERSION, disk::DiskImage, event::EventId, release::OtherRelease};
 
 use super::{Fed, Feed};
 use crate::{
     conductor::Conductor,
     memory_host::MemoryHost,
-    recording::{ExternalInput, RecordedInput, RecordingError, Segment},
+    recording::{ExternalInput, RecordedInput, RecordingError, Segment, first_image},
     server::RuleRegistries,
 };
 
@@ -73,7 +73,7 @@ fn start(segment: &Segment, registries: RuleRegistries) -> (Conductor, MemoryHos
     conductor.ignore_data();
     let mut host = MemoryHost::new(registries);
     for store in &segment.saved.stores {
-        let image = match first_image(segment, store.id) {
+        let image = match first_image(&segment.inputs, store.id) {
             Some(image) => image.clone(),
             None if segment.segment == 1 => DiskImage::default(),
             None => image::unreadable(),
@@ -83,16 +83,4 @@ fn start(segment: &Segment, registries: RuleRegistries) -> (Conductor, MemoryHos
     }
     host.settle(&mut conductor);
     (conductor, host)
-}
-
-fn first_image(segment: &Segment, wanted: StoreId) -> Option<&DiskImage> {
-    segment.inputs.iter().find_map(|recorded| match &recorded.input {
-        ExternalInput::DiskRead { store, image }
-        | ExternalInput::Loaded { store, image: Some(image), .. }
-            if *store == wanted =>
-        {
-            Some(image)
-        }
-        _ => None,
-    })
 }

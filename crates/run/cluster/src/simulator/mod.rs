@@ -25,6 +25,7 @@ pub use host::{HostConfig, HostCounts};
 pub use script_step::{CrashPoint, ScriptStep};
 
 use crate::{
+    RecordingIndex,
     conductor::{ClusterConfig, Conductor},
     host_event::Observed,
     replay::SegmentEnd,
@@ -73,6 +74,7 @@ pub struct Simulation {
     /// The remaining script steps, in reverse order so that the next one can be popped.
     script: Vec<(VirtualTime, ScriptStep)>,
     recording: Vec<u8>,
+    index: RecordingIndex,
 }
 
 impl Simulation {
@@ -103,6 +105,7 @@ impl Simulation {
             host: SimulatedHost::new(config.host, registries.into()),
             script,
             recording: Vec::new(),
+            index: RecordingIndex::default(),
         };
         simulation.host.execute_effects(&mut simulation.conductor);
         simulation
@@ -235,7 +238,7 @@ impl Simulation {
     /// Like [`Simulation::reload`], but from an earlier saved state, as when the tab crashes before
     /// the latest state is saved.
     pub fn reload_from(&mut self, saved: SavedCluster) {
-        self.recording.extend(self.conductor.take_chunk());
+        self.recording.extend(self.conductor.take_chunk_after(Some(&mut self.index)));
         self.host.crash_all(&self.conductor);
         self.conductor = Conductor::resume(saved);
         for store in self.conductor.stores_with_unread_disks() {
@@ -247,7 +250,7 @@ impl Simulation {
     }
 
     pub fn recording(&mut self) -> &[u8] {
-        self.recording.extend(self.conductor.take_chunk());
+        self.recording.extend(self.conductor.take_chunk_after(Some(&mut self.index)));
         &self.recording
     }
 

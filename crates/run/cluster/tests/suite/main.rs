@@ -22,6 +22,7 @@ mod operations;
 mod outages;
 mod paper_preset;
 mod planned_crashes;
+mod reloads;
 mod repair;
 mod repetition;
 mod replay;

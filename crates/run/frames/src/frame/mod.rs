@@ -8,6 +8,7 @@ mod actors;
 mod data;
 mod delivery;
 mod incident;
+mod long_values;
 mod quorum;
 mod report;
 mod summary;
@@ -22,6 +23,7 @@ pub use self::{
     },
     delivery::{Decision, DeliveredMessage, MAX_FRAME_DELIVERIES, MessageFields, Significance},
     incident::{Incident, IncidentKind},
+    long_values::{MAX_FRAME_VALUE_BYTES, shorten_command},
     quorum::{Outage, Quorum, Tally},
     report::{
         ActionReport, BeforeAction, EFFECT_WINDOW_US, MAX_OVERWRITTEN_ENTRIES, OverwrittenEntry,
@@ -283,6 +285,8 @@ pub struct StoreFrame {
     pub received_at: Vec<(StoreId, VirtualTime)>,
     /// The sequence number of the disk transaction in progress, if any.
     pub writing: Option<WriteSeq>,
+    /// The sequence number of the latest disk transaction that has completed since the last reload.
+    pub written: WriteSeq,
     /// Disk transactions in the last second of virtual time.
     pub writes_per_second: u32,
     /// Whether the disk is full. While it is, the pending write fails and is retried.

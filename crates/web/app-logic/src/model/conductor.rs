@@ -4,8 +4,8 @@ use std::rc::Rc;
 
 use frames::{Frame, action::ActionError};
 use protocol::{
-    Answer, FromConductor, Notice, QueryError, ReplayError, ReplayResult, RequestId, Run,
-    UNSAVED_COPY,
+    Answer, FromConductor, Notice, Query, QueryError, ReplayError, ReplayJob, ReplayResult,
+    RequestId, Run, UNSAVED_COPY,
 };
 use types::export;
 
@@ -37,6 +37,10 @@ use crate::{
     },
 };
 
+/// The size in bytes above which a recording is downloaded in its compact form. It is the most that
+/// an embed fetches.
+pub(super) const MAX_FULL_RECORDING: usize = 100_000_000;
+
 impl Model {
     pub(super) fn on_conductor_message(&mut self, message: FromConductor) {
         let session = &mut self.page.session;
@@ -54,11 +58,7 @@ impl Model {
             }
             FromConductor::Frame(frame) => self.on_frame(*frame),
             FromConductor::Acted { id, result } => self.on_action_result(id, result.map(drop)),
-            FromConductor::Answer { id, result } => {
-                if let Some(purpose) = session.queries.pending.remove(&id) {
-                    self.on_query_result(purpose, result);
-                }
-            }
+            FromConductor::Answer { id, result } => self.on_cluster_answer(id, result),
             FromConductor::Replay { id, result } => self.on_job_result(id, result),
             FromConductor::ReplayAt(now) => {
                 session.queries.job_at = session.pending_job().map(|_| now);
@@ -166,6 +166,20 @@ impl Model {
             (Some(Purpose::Submit), Err(error)) => self.request(ClientMsg::Rejected(error)),
             (Some(Purpose::Setting(name)), Err(_)) => self.request(SettingsMsg::Rejected(name)),
             _ => {}
+        }
+    }
+
+    fn on_cluster_answer(&mut self, id: RequestId, result: Result<Answer, QueryError>) {
+        let session = &mut self.page.session;
+        let Some(purpose) = session.queries.pending.remove(&id) else { return };
+        match result {
+            // The replay worker writes it without output hashes, and without repeated disks.
+            Ok(Answer::Recording(bytes))
+                if bytes.len() > MAX_FULL_RECORDING && session.is_open() =>
+            {
+                session.start_job(purpose, ReplayJob::Query(Query::Recording));
+            }
+            result => self.on_query_result(purpose, result),
         }
     }
 

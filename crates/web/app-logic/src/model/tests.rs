@@ -285,6 +285,23 @@ fn files_are_named_after_the_cluster() {
 }
 
 #[test]
+fn large_recording_is_downloaded_in_compact_form() {
+    let mut model = opened_page();
+    let effects = dispatch(&mut model, Msg::Lifecycle(LifecycleMsg::SaveRecording));
+    let [&ToConductor::Query { id, .. }] = sent_messages(&effects)[..] else {
+        panic!("expected one query, got {effects:?}");
+    };
+    let result = Ok(Answer::Recording(vec![0; super::conductor::MAX_FULL_RECORDING + 1]));
+    let effects = receive(&mut model, FromConductor::Answer { id, result });
+    let [&ToConductor::Replay { id, .. }] = sent_messages(&effects)[..] else {
+        panic!("expected one job");
+    };
+    let result = Ok(protocol::ReplayResult::Answer(Ok(Answer::Recording(vec![1])).into()));
+    let effects = receive(&mut model, FromConductor::Replay { id, result });
+    assert!(effects.contains(&Effect::Save { name: "default.raftrec".to_owned(), bytes: vec![1] }));
+}
+
+#[test]
 fn downloaded_disk_file_can_be_decoded() {
     let mut model = opened_page();
     let effects = dispatch(&mut model, Msg::Lifecycle(LifecycleMsg::SaveDisks));

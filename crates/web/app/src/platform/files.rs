@@ -11,9 +11,12 @@ use ui::browser;
 use wasm_bindgen::prelude::*;
 use web_sys::{Blob, File, Response};
 
-/// Maximum size of any file that the page opens, in megabytes. `www/embed.js` has the same limit.
+/// Maximum size of a file that the page opens, in megabytes. `www/embed.js` has the same limit.
 pub const MAX_MEGABYTES: u32 = 100;
 const MAX_BYTES: usize = MAX_MEGABYTES as usize * 1_000_000;
+/// The limit for a recording that the user opens. Earlier builds repeated all disks in each
+/// segment, and so wrote larger files.
+const MAX_RECORDING_MEGABYTES: u32 = 500;
 
 /// How much of a scenario is read: enough for the parser to reject it as too large, even if it is
 /// in UTF-16.
@@ -84,7 +87,10 @@ pub async fn fetch_text(url: &str) -> Option<String> {
 /// Returns the browser's error if the request fails.
 pub async fn fetch_recording(url: &str) -> Result<Option<Vec<u8>>, port::Error> {
     let Fetched::File(file) = fetch(url, MAX_BYTES).await? else { return Ok(None) };
-    Ok(read_recording(&file).await?)
+    if is_too_large(&file) || !is_recording(&file).await? {
+        return Ok(None);
+    }
+    Ok(Some(read_bytes(&file).await?))
 }
 
 /// Whether `file` exceeds [`MAX_MEGABYTES`], and must not be read.
@@ -113,19 +119,21 @@ async fn read_scenario(file: &Blob) -> Option<Result<String, NotText>> {
     Some(text_file::decode(&read_bytes(file).await.ok()?))
 }
 
-/// Returns `None` if `file` has another format or is too large.
-async fn read_recording(file: &Blob) -> Result<Option<Vec<u8>>, JsValue> {
+async fn is_recording(file: &Blob) -> Result<bool, JsValue> {
     let start = file.slice_with_f64_and_f64(0.0, RECORDING_MAGIC.len() as f64)?;
-    if is_too_large(file) || read_bytes(&start).await? != RECORDING_MAGIC {
-        return Ok(None);
-    }
-    read_bytes(file).await.map(Some)
+    Ok(read_bytes(&start).await? == RECORDING_MAGIC)
 }
 
 /// Returns the message that opens `file` as a recording or a scenario.
 pub async fn open(file: File) -> Msg {
-    if let Ok(Some(recording)) = read_recording(&file).await {
-        return PlayerMsg::Open(OtherRun::Recording(recording)).into();
+    if is_recording(&file).await.unwrap_or(false) {
+        let max_mb = MAX_RECORDING_MEGABYTES;
+        if file.size() > f64::from(max_mb) * 1e6 {
+            return Msg::Notify(Box::new(PageNotice::FileTooLarge { max_mb }));
+        }
+        if let Ok(recording) = read_bytes(&file).await {
+            return PlayerMsg::Open(OtherRun::Recording(recording)).into();
+        }
     }
     if file.name().to_lowercase().ends_with(".toml")
         && let Some(scenario) = read_scenario(&file).await

@@ -4,7 +4,7 @@
 use std::collections::VecDeque;
 
 use bytes::Bytes;
-use cluster::SavedCluster;
+use cluster::{RecordingIndex, SavedCluster};
 use protocol::Notice;
 use wasm_bindgen_futures::spawn_local;
 
@@ -32,6 +32,8 @@ pub(super) struct Autosave {
     next_chunk_seq: u32,
     /// Chunks not yet known to be saved, oldest first. Without a database, this holds all chunks.
     pub(super) chunks: VecDeque<Chunk>,
+    /// What the recording contains, including `chunks`.
+    pub(super) index: RecordingIndex,
     /// The disks of a copy, as they were last saved.
     pub(super) saved_disks: Disks,
     /// Those that the latest save has tried to write.
@@ -105,6 +107,7 @@ impl Autosave {
             segment: self.segment,
             seq: self.next_chunk_seq,
             bytes: chunk,
+            index: self.index.take_changed().map(Bytes::from),
         });
         self.next_chunk_seq += 1;
     }
@@ -189,7 +192,7 @@ impl Live {
 
     /// Moves newly recorded data into a chunk, and queues it for saving and for the replay worker.
     pub(super) fn flush_chunk(&mut self) {
-        let chunk = Bytes::from(self.conductor.take_chunk());
+        let chunk = Bytes::from(self.conductor.take_chunk_after(Some(&mut self.autosave.index)));
         if !chunk.is_empty() {
             self.replay.buffer_chunk(&chunk);
             self.autosave.push_chunk(chunk);

@@ -3,7 +3,7 @@
 use std::{cell::RefCell, collections::BTreeMap, rc::Rc};
 
 use bytes::Bytes;
-use cluster::{SavedCluster, SavedError};
+use cluster::{RecordingIndex, SavedCluster, SavedError};
 use futures_util::lock::Mutex;
 use idb::{ObjectStore, Query, Request};
 use js_sys::{Array, Uint8Array};
@@ -31,6 +31,8 @@ const SAVED_KEY: &str = "saved";
 /// Key of a tombstone in [`CLUSTER_TABLE`]. It indicates that the cluster was deleted
 /// intentionally, so its stores' disks may be wiped.
 const TOMBSTONE_KEY: &str = "deleted";
+/// Key of the [`RecordingIndex`] in [`CLUSTER_TABLE`].
+const INDEX_KEY: &str = "shared";
 
 /// A chunk of the recording, keyed by segment and sequence number.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -38,13 +40,15 @@ pub(crate) struct Chunk {
     pub(super) segment: u32,
     pub(super) seq: u32,
     pub(super) bytes: Bytes,
+    /// The encoded [`RecordingIndex`] after this chunk, if the chunk has changed it.
+    pub(super) index: Option<Bytes>,
 }
 
 impl Chunk {
     /// Creates a single chunk from the encoded earlier segments of a recording. Its key sorts
     /// before the keys of all other chunks.
     pub(crate) fn from_earlier_segments(segments: Vec<u8>) -> Self {
-        Self { segment: 0, seq: 0, bytes: segments.into() }
+        Self { segment: 0, seq: 0, bytes: segments.into(), index: None }
     }
 }
 
@@ -164,6 +168,13 @@ impl ClusterDb {
         Ok(Some(Loaded { saved, is_unopened: row.is_unopened, origin: row.origin, fingerprint }))
     }
 
+    /// Loads the index of the saved recording. Without one, the next segment is only larger.
+    pub(super) async fn load_index(&self) -> RecordingIndex {
+        let row = self.get_row(INDEX_KEY).await.unwrap_or_default();
+        let bytes = row.dyn_ref().map(Uint8Array::to_vec);
+        RecordingIndex::decode(&bytes.unwrap_or_default())
+    }
+
     /// Returns whether the cluster has a tombstone. Its disks may not have been wiped yet.
     pub(crate) async fn has_tombstone(&self) -> Result<bool, DiskError> {
         Ok(!self.get_row(TOMBSTONE_KEY).await?.is_undefined())
@@ -226,6 +237,10 @@ impl ClusterDb {
         for chunk in &update.chunks {
             let key = Array::of2(&JsValue::from(chunk.segment), &JsValue::from(chunk.seq));
             put(&recording, &key, &Uint8Array::from(chunk.bytes.as_ref()))?;
+            if let Some(index) = &chunk.index {
+                let index = Uint8Array::from(index.as_ref());
+                put(&transaction.table(CLUSTER_TABLE)?, &INDEX_KEY.into(), &index)?;
+            }
         }
         let disks = transaction.table(DISKS_TABLE)?;
         for RowChange { store, key, value } in &update.rows {
@@ -316,13 +331,19 @@ impl ClusterDb {
             };
             let position: (u32, u32) =
                 serde_wasm_bindgen::from_value(key.clone()).map_err(|_| not_a_chunk())?;
-            let bytes: &Uint8Array = value.dyn_ref().ok_or_else(not_a_chunk)?;
-            chunks.insert(position, bytes.to_vec());
+            let bytes: Uint8Array = value.dyn_into().map_err(|_| not_a_chunk())?;
+            chunks.insert(position, bytes);
         }
         for chunk in newest {
-            chunks.insert((chunk.segment, chunk.seq), chunk.bytes.to_vec());
+            chunks.insert((chunk.segment, chunk.seq), Uint8Array::from(chunk.bytes.as_ref()));
         }
-        Ok(chunks.into_values().flatten().collect())
+        // WebAssembly memory never shrinks, so the recording is allocated only once.
+        let size = chunks.values().map(|chunk| chunk.length() as usize).sum();
+        let mut recording = Vec::with_capacity(size);
+        for chunk in chunks.values() {
+            recording.extend(chunk.to_vec());
+        }
+        Ok(recording)
     }
 }
 

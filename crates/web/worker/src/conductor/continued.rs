@@ -117,7 +117,7 @@ async fn replay_to_end(
         if run.progress().0 >= end {
             return Ok(run.finish());
         }
-        PAGE.send(&FromConductor::Frame(Box::new(run.frame())));
+        PAGE.send(&FromConductor::Frame(Box::new(run.frame().with_short_values())));
         if port::real_us() >= last_yield_us + YIELD_INTERVAL_US {
             TimeoutFuture::new(0).await;
             if may_cancel && host.has_queued_message(&ToConductor::EndReplay) {

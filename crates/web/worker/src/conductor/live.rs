@@ -646,7 +646,7 @@ impl Live {
         self.frames.credit = false;
         self.frames.stale = false;
         self.frames.sent_us = Some(real_us);
-        let mut frame = self.conductor.frame();
+        let mut frame = self.conductor.frame().with_short_values();
         frame.facts.splice(..0, self.facts.drain(..));
         frame.arrived.splice(..0, self.arrived.drain(..));
         let too_many = frame.arrived.len().saturating_sub(MAX_FRAME_ARRIVALS);

@@ -6,7 +6,7 @@ use std::{
     rc::Rc,
 };
 
-use cluster::{ClusterConfig, Conductor};
+use cluster::{ClusterConfig, Conductor, RecordingIndex};
 use protocol::{ClusterName, DiskKind, FromConductor, NEW_CLUSTER, Notice, OpenError, storage};
 use raftstore::image::MemoryDisk;
 use types::{disk::Table, id::StoreId, io::Stop, settings::Settings, time::VirtualTime};
@@ -385,6 +385,7 @@ impl ConductorWorker {
         conductor.enable_ui_client_history();
         let resumed = !matches!(start, Start::New);
         let mut copies = BTreeMap::new();
+        let mut index = RecordingIndex::default();
         if let Some(db) = handle.db.clone() {
             // Save before running anything, so that a segment number is never reused.
             let update = conductor.saved_state().into();
@@ -402,6 +403,9 @@ impl ConductorWorker {
                 }
                 Err(error) => return self.report_open_failure(handle, error.into()),
             }
+            if resumed {
+                index = db.load_index().await;
+            }
         }
         for store in conductor.stores_with_unread_disks() {
             // The page shows an unreadable disk as unknown. The store reports why when it starts.
@@ -415,6 +419,7 @@ impl ConductorWorker {
         }
         handle.notify_opened(resumed);
         let mut live = Live::new(Rc::downgrade(self), handle, conductor);
+        live.autosave.index = index;
         if let Start::FromMemory { disks, recording } = start {
             copies.extend(disks.iter().map(|(store, disk)| (*store, Ok(disk.clone()))));
             live.autosave.saved_disks = disks;

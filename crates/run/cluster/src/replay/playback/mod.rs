@@ -19,7 +19,7 @@ use types::{
     time::VirtualTime,
 };
 
-use super::{Divergence, Replayer, SegmentEnd, initial_conductor};
+use super::{Divergence, Replayer, SegmentEnd, encode_link_without_disks, initial_conductor};
 use crate::{
     conductor::Conductor,
     recording::{Checkpoint, ExternalInput, MAX_INSTANT, Recording, RecordingError, Segment},
@@ -380,7 +380,8 @@ impl Playback {
         self.current.as_ref().map(|(_, current)| &current.conductor)
     }
 
-    /// The UI state at the current position, showing `region` if it exists at that point.
+    /// The UI state at the current position, showing `region` if it exists at that point. Long
+    /// values are shortened.
     pub fn frame(&mut self, region: Option<RegionId>) -> Option<Frame> {
         let (cursor, current) = self.current.as_mut()?;
         if let Some(region) = region {
@@ -391,7 +392,7 @@ impl Playback {
         if let Some(step) = self.step {
             step.remove_unsent(&mut frame);
         }
-        Some(frame)
+        Some(frame.with_short_values())
     }
 
     /// Encodes the whole recording, omitting the output hashes.
@@ -413,6 +414,20 @@ impl Playback {
             run_hash: current.conductor.run_hash(),
         };
         Some(Recording { segments: vec![segment] })
+    }
+
+    /// Encodes a link to the current position. If the disks at the start of its segment make it
+    /// longer than `max_bytes`, it has the earlier segments instead, provided that those fit.
+    #[must_use]
+    pub fn link_to_position(&self, max_bytes: usize) -> Option<Vec<u8>> {
+        let mut recording = self.recording_up_to_position()?;
+        let link = recording.encode_link();
+        let earlier = &self.recording.segments[..self.cursor().segment];
+        if link.len() <= max_bytes || earlier.is_empty() {
+            return Some(link);
+        }
+        recording.segments.splice(..0, earlier.iter().cloned());
+        Some(encode_link_without_disks(&recording, self.registries, max_bytes).unwrap_or(link))
     }
 
     /// Whether the replay matches the recorded run. This can be verified only at the end of a

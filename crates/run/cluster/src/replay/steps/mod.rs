@@ -241,7 +241,10 @@ fn will_restart(
 fn is_same_request(recorded: &Action, wanted: &Action) -> bool {
     match (recorded, wanted) {
         (Action::Submit { command, .. }, Action::Submit { command: wanted, .. }) => {
-            command == wanted
+            // The page knows only the beginning of a long value.
+            let mut commands = [command.clone(), wanted.clone()];
+            commands.iter_mut().for_each(frames::shorten_command);
+            commands[0] == commands[1]
         }
         _ => recorded == wanted,
     }

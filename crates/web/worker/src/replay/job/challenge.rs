@@ -2,7 +2,7 @@
 
 use cluster::{
     ExternalInput, Recording, Segment,
-    replay::{Goal, Playback},
+    replay::{self, Goal, Playback},
 };
 use mutants::RULE_REGISTRIES;
 use protocol::{ReplayError, challenge::Judgment, submissions::Task};
@@ -45,6 +45,6 @@ pub(super) fn undo(playback: &Playback) -> Result<Recording, ReplayError> {
 }
 
 fn last_segment(recording: &[u8]) -> Result<Segment, ReplayError> {
-    let mut recording = Recording::decode_any(recording).map_err(unreadable)?;
+    let mut recording = replay::decode_link(recording, RULE_REGISTRIES).map_err(unreadable)?;
     recording.segments.pop().ok_or_else(no_position_error)
 }

@@ -7,7 +7,7 @@ use std::fmt::Display;
 
 use cluster::{
     Recording, RecordingError, Server,
-    replay::{Continuation, Divergence, Goal, Playback, SeekError, SegmentEnd},
+    replay::{self, Continuation, Divergence, Goal, Playback, SeekError, SegmentEnd},
 };
 use frames::Frame;
 use mutants::RULE_REGISTRIES;
@@ -126,7 +126,8 @@ fn record_run(
 /// Decodes a recording file, or the payload of a link.
 pub(crate) fn decode_run(bytes: &[u8]) -> Result<(Recording, Option<SharedFigure>), ReplayError> {
     let payload = LinkPayload::decode(bytes).map_err(ReplayError::OtherRelease)?;
-    Ok((Recording::decode_any(&payload.recording).map_err(recording_error)?, payload.figure))
+    let recording = replay::decode_link(&payload.recording, RULE_REGISTRIES);
+    Ok((recording.map_err(recording_error)?, payload.figure))
 }
 
 pub(crate) fn recording_error(error: RecordingError) -> ReplayError {
@@ -196,8 +197,8 @@ pub fn run_job(
             ReplayResult::Branch(branch.into())
         }
         ReplayJob::Share { .. } => {
-            let excerpt = playback.recording_up_to_position().ok_or_else(no_position_error)?;
-            ReplayResult::Link(excerpt.encode_link())
+            let link = playback.link_to_position(protocol::link::MAX_RUN_BYTES);
+            ReplayResult::Link(link.ok_or_else(no_position_error)?)
         }
         ReplayJob::Figure { .. } => ReplayResult::Figure(figure::draft(playback)?),
         ReplayJob::Judge(ref task) => ReplayResult::Judgment(challenge::judge(playback, task)?),

@@ -1,0 +1,181 @@
+//! Stores the repeated parts of a recording once.
+//!
+//! Each segment starts with all disks and the newest operations. They rarely differ much from those
+//! before the reload, or one disk from another, so the encoder refers to what it has written.
+
+use std::collections::BTreeMap;
+
+use serde::{Deserialize, Serialize};
+use types::{
+    codec,
+    disk::{DiskImage, Row},
+    id::StoreId,
+};
+
+use super::{RECORDING_VERSION, Record};
+use crate::saved::SavedCluster;
+
+/// Consecutive rows of a disk image.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub(crate) enum Piece {
+    New(Vec<Row>),
+    /// Rows of the first image of `store` in `segment`.
+    Shared {
+        segment: u32,
+        store: StoreId,
+        start: u32,
+        len: u32,
+    },
+}
+
+/// The hashes of what a recording contains. Later chunks can refer to it, so save an index only in
+/// one transaction with the chunks that it describes.
+#[derive(Debug, Clone, Default, Serialize, Deserialize)]
+pub struct RecordingIndex {
+    /// For each store, the latest segment that has its disk, and a hash of each row.
+    disks: BTreeMap<StoreId, (u32, Vec<u64>)>,
+    /// The latest segment that starts with operations of its own, and their hash.
+    operations: Option<(u32, u64)>,
+    #[serde(skip)]
+    has_changed: bool,
+}
+
+impl RecordingIndex {
+    /// Returns an empty index if `bytes` has another format. That costs only space.
+    #[must_use]
+    pub fn decode(bytes: &[u8]) -> Self {
+        match codec::decode(bytes) {
+            Ok((RECORDING_VERSION, index)) => index,
+            _ => Self::default(),
+        }
+    }
+
+    /// Encodes the index, unless it is unchanged since the last call.
+    pub fn take_changed(&mut self) -> Option<Vec<u8>> {
+        std::mem::take(&mut self.has_changed).then(|| codec::encode(&(RECORDING_VERSION, &*self)))
+    }
+
+    /// Replaces what is known in the next `records` of `segment`, and adds the rest to the index.
+    pub(super) fn share(&mut self, segment: u32, records: Vec<Record>) -> Vec<Record> {
+        let mut shared = Vec::with_capacity(records.len());
+        for mut record in records {
+            let reference = match &mut record {
+                Record::Start { saved, .. } => self.share_operations(segment, saved),
+                Record::Input(recorded) => (recorded.input.image_mut())
+                    .and_then(|(store, image)| self.share_image(segment, store, image)),
+                _ => None,
+            };
+            shared.push(record);
+            shared.extend(reference);
+        }
+        shared
+    }
+
+    fn share_operations(&mut self, segment: u32, encoded: &mut bytes::Bytes) -> Option<Record> {
+        let mut saved = SavedCluster::decode(encoded).ok()?;
+        self.disks.retain(|id, _| saved.stores.iter().any(|store| store.id == *id));
+        if saved.operations.is_empty() {
+            return None;
+        }
+        let hash = codec::hash_of(&std::mem::take(&mut saved.operations));
+        if let Some((segment, _)) = self.operations.filter(|(_, known)| *known == hash) {
+            *encoded = saved.encode().into();
+            return Some(Record::Operations { segment });
+        }
+        self.operations = Some((segment, hash));
+        self.has_changed = true;
+        None
+    }
+
+    fn share_image(
+        &mut self,
+        segment: u32,
+        store: StoreId,
+        image: &mut DiskImage,
+    ) -> Option<Record> {
+        let hashes = row_hashes(image);
+        let pieces = self.divide(store, image, &hashes);
+        if self.disks.get(&store).is_none_or(|(known, _)| *known != segment) {
+            self.disks.insert(store, (segment, hashes));
+            self.has_changed = true;
+        }
+        if pieces.iter().all(|piece| matches!(piece, Piece::New(_))) {
+            return None;
+        }
+        *image = DiskImage::default();
+        Some(Record::Image(pieces))
+    }
+
+    fn divide(&self, store: StoreId, image: &DiskImage, hashes: &[u64]) -> Vec<Piece> {
+        // The store's own disk comes last and so takes precedence. It gives the longest pieces.
+        let mut places = BTreeMap::new();
+        for (&store, (segment, hashes)) in self.disks.iter().chain(self.disks.get_key_value(&store))
+        {
+            for (position, hash) in (0..).zip(hashes) {
+                places.insert(*hash, (*segment, store, position));
+            }
+        }
+        let mut pieces = Vec::new();
+        for (row, hash) in image.rows.iter().zip(hashes) {
+            match (places.get(hash), pieces.last_mut()) {
+                (Some(place), Some(Piece::Shared { segment, store, start, len }))
+                    if *place == (*segment, *store, *start + *len) =>
+                {
+                    *len += 1;
+                }
+                (Some(&(segment, store, start)), _) => {
+                    pieces.push(Piece::Shared { segment, store, start, len: 1 });
+                }
+                (None, Some(Piece::New(rows))) => rows.push(row.clone()),
+                (None, _) => pieces.push(Piece::New(vec![row.clone()])),
+            }
+        }
+        pieces
+    }
+}
+
+fn row_hashes(image: &DiskImage) -> Vec<u64> {
+    let hash = |Row { key, value }: &Row| {
+        codec::chain(codec::with_encoded(&(key, value.crc), codec::hash), &value.bytes)
+    };
+    image.rows.iter().map(hash).collect()
+}
+
+/// Describes `image` by the rows of `base`.
+pub(crate) fn difference(image: &DiskImage, base: &DiskImage) -> Vec<Piece> {
+    let store = StoreId::SCHEDULER;
+    let disks = [(store, (0, row_hashes(base)))].into();
+    RecordingIndex { disks, ..RecordingIndex::default() }.divide(store, image, &row_hashes(image))
+}
+
+/// Builds images from their pieces. They share the bytes of their rows.
+pub(crate) struct Assembler {
+    /// A few bytes can refer to any number of rows, so their total is limited.
+    rows_left: usize,
+}
+
+impl Assembler {
+    pub(crate) const fn new() -> Self {
+        Self { rows_left: 1 << 24 }
+    }
+
+    /// Returns `None` if `find` lacks a row, or if there are too many.
+    pub(crate) fn assemble<'a>(
+        &mut self,
+        pieces: &[Piece],
+        find: impl Fn(u32, StoreId) -> Option<&'a DiskImage>,
+    ) -> Option<DiskImage> {
+        let mut parts = Vec::new();
+        for piece in pieces {
+            let rows = match *piece {
+                Piece::New(ref rows) => &rows[..],
+                Piece::Shared { segment, store, start, len } => {
+                    find(segment, store)?.rows.get(start as usize..)?.get(..len as usize)?
+                }
+            };
+            self.rows_left = self.rows_left.checked_sub(rows.len())?;
+            parts.push(rows);
+        }
+        Some(DiskImage { rows: parts.concat() })
+    }
+}
