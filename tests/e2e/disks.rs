@@ -38,7 +38,6 @@ struct InspectorRow {
     table: String,
     row_key: String,
     crc: String,
-    bytes: String,
 }
 
 /// A field of a region's persisted state, as the inspector shows it.
@@ -119,7 +118,6 @@ async fn inspector_rows_match_indexeddb() -> Result<()> {
                 table: row.key.table().name().to_owned(),
                 row_key: to_hex(key),
                 crc: row.value.crc.to_string(),
-                bytes: to_hex(&row.value.bytes),
             });
             let reported: Vec<InspectorRow> = reported.collect();
             let mut sorted = reported.clone();

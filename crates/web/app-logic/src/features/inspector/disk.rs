@@ -63,8 +63,6 @@ pub struct DiskRow {
     pub short_key: String,
     pub meaning: String,
     pub values: String,
-    /// The value in hexadecimal.
-    pub bytes: String,
     pub size: usize,
     pub crc: u32,
     pub change: Option<ChangeKind>,
@@ -189,7 +187,6 @@ impl DiskRow {
             short_key: abbreviated_hex(key),
             meaning: truncate(&describe_row(row, fields), MAX_VALUE_CHARS),
             values: truncate(&format_fields(fields), MAX_VALUE_CHARS),
-            bytes: hex(&row.value.bytes),
             size: row.value.bytes.len(),
             crc: row.value.crc,
             change: before.and_then(|before| match find_row(before, &row.key) {

@@ -12,13 +12,13 @@ pub(crate) mod update;
 
 use std::collections::BTreeSet;
 
-use frames::{ProcessStatus, StoreFrame, action::Action};
+use frames::{Frame, ProcessStatus, StoreFrame, action::Action};
 use i18n::{Key, key, message};
 use protocol::{Query, QueryError};
 use serde::{Deserialize, Serialize};
 use strum::IntoStaticStr;
 use types::{
-    event::EventId,
+    codec,
     id::StoreId,
     time::VirtualTime,
     view::{PeerView, RowsView, StoreView},
@@ -40,6 +40,9 @@ const POLL_INTERVAL_MS: f64 = 250.0;
 /// The polling interval while virtual time is paused, in real milliseconds. Polling continues
 /// because pending disk writes may still complete.
 const IDLE_POLL_INTERVAL_MS: f64 = 1_000.0;
+/// How often a disk is read while the frames show no write. A write or an injected fault can reach
+/// the real disk after its frame.
+const MAX_IDLE_DISK_READS: u32 = 3;
 /// An unanswered query is sent again after this many real milliseconds.
 const QUERY_TIMEOUT_MS: f64 = 2_000.0;
 /// Maximum number of consecutive unanswered queries before a running store is shown as
@@ -93,7 +96,9 @@ pub struct Inspector {
     is_waiting: bool,
     polled_store: Option<StoreId>,
     polled_ms: f64,
-    polled_version: Option<(EventId, u64)>,
+    polled_version: Option<u64>,
+    /// The number of queries since `polled_version` has changed.
+    idle_polls: u32,
 }
 
 #[derive(Debug, Clone, PartialEq)]
@@ -125,24 +130,21 @@ impl Inspector {
         self.is_waiting = false;
     }
 
-    /// Returns the query to send for `store` now, if a poll is due. `version` combines the latest
-    /// event id with a number derived from the store's process state. Polling slows down while it
-    /// stays the same.
-    fn due_query(
-        &mut self,
-        store: StoreId,
-        tab: Tab,
-        version: (EventId, u64),
-        real_ms: f64,
-    ) -> Option<Query> {
+    /// Returns the query to send for `store` now, if a poll is due. While [`store_version`] stays
+    /// the same, polling slows down, and stops for a disk.
+    fn due_query(&mut self, store: StoreId, tab: Tab, version: u64, real_ms: f64) -> Option<Query> {
         let waited = real_ms - self.polled_ms;
         let is_waiting = self.is_waiting && waited < QUERY_TIMEOUT_MS;
-        let is_idle = self.polled_version == Some(version) && waited < IDLE_POLL_INTERVAL_MS;
+        let is_unchanged = self.polled_version == Some(version);
+        let has_disk = tab == Tab::Disk && self.rows.is_some() && self.error.is_none();
+        let is_settled = has_disk && self.idle_polls >= MAX_IDLE_DISK_READS;
+        let is_idle = is_unchanged && (is_settled || waited < IDLE_POLL_INTERVAL_MS);
         if is_waiting || waited < POLL_INTERVAL_MS || is_idle {
             return None;
         }
         self.polled_ms = real_ms;
         self.polled_version = Some(version);
+        self.idle_polls = if is_unchanged { self.idle_polls.saturating_add(1) } else { 1 };
         self.is_waiting = tab == Tab::Disk || !self.sections.is_empty();
         if !self.is_waiting {
             // A response would be outdated by the time that a section shows it.
@@ -151,6 +153,21 @@ impl Inspector {
             return None;
         }
         Some(if tab == Tab::Disk { Query::Rows(store) } else { Query::Store(store) })
+    }
+}
+
+/// A hash that changes with what `tab` shows of `store`. Any event can change a store's memory, but
+/// only a write or an action its disk, which is expensive to read.
+fn store_version(frame: &Frame, store: StoreId, tab: Tab) -> u64 {
+    let store = frame.stores.iter().find(|other| other.id == store);
+    let process = store.map(|store| (store.incarnation, is_alive(&store.status)));
+    match store {
+        Some(store) if tab == Tab::Disk => {
+            let acted_at = frame.latest_action.as_ref().map(|latest| latest.at);
+            let faults = (acted_at, store.is_corrupt, store.disk_full);
+            codec::hash_of(&(process, store.written, store.writing, faults))
+        }
+        _ => codec::hash_of(&(process, frame.event)),
     }
 }
 
@@ -202,8 +219,7 @@ mod tests {
 
     /// Whether a query is due after the event `seq`. The store answers at once.
     fn polls(inspector: &mut Inspector, seq: u64, real_ms: f64) -> bool {
-        let version = (EventId { segment: 1, seq }, 0);
-        let query = inspector.due_query(STORE, Tab::Disk, version, real_ms);
+        let query = inspector.due_query(STORE, Tab::Disk, seq, real_ms);
         inspector.is_waiting = false;
         query.is_some()
     }
@@ -235,6 +251,23 @@ mod tests {
         assert!(!polls(&mut inspector, 1, 900.0));
         assert!(polls(&mut inspector, 2, 901.0));
         assert!(polls(&mut inspector, 2, 1_950.0));
+    }
+
+    #[test]
+    fn heartbeats_do_not_read_the_disk() {
+        let rows = Some(RowsView { store: STORE, rows: Vec::new() });
+        let mut inspector = Inspector { rows, ..Inspector::default() };
+        inspector.refresh();
+        let mut frame = frame(1_000);
+        let mut reads = 0;
+        for at in 0..100 {
+            frame.event.seq += 1;
+            let version = store_version(&frame, STORE, Tab::Disk);
+            reads += u32::from(polls(&mut inspector, version, 100.0 * f64::from(at)));
+        }
+        assert_eq!(reads, MAX_IDLE_DISK_READS);
+        frame.stores[0].written = frame.stores[0].written.next();
+        assert!(polls(&mut inspector, store_version(&frame, STORE, Tab::Disk), 10_000.0));
     }
 
     #[test]

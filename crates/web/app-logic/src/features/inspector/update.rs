@@ -7,7 +7,6 @@ use types::{id::StoreId, raft::LogIndex, view::RowsView};
 use super::{DisksBefore, MAX_MISSED_QUERIES};
 use crate::{
     Overlay,
-    cluster::is_alive,
     features::{
         inspector::{Inspector, Section},
         request::{Context, Request, Requests},
@@ -121,11 +120,8 @@ impl Inspector {
         if !session.is_open() {
             return;
         }
-        let process = session
-            .cluster()
-            .store(store)
-            .map_or(0, |store| 2 * store.incarnation.get() + u64::from(is_alive(&store.status)));
-        if let Some(query) = self.due_query(store, tab, (frame.event, process), context.real_ms) {
+        let version = super::store_version(frame, store, tab);
+        if let Some(query) = self.due_query(store, tab, version, context.real_ms) {
             requests.push(Request::Discard(Purpose::Inspect));
             requests.push(Request::Query(Purpose::Inspect, query));
         }

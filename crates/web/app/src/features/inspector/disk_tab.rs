@@ -120,8 +120,7 @@ struct RowProps {
 fn Row(RowProps { row }: &RowProps) -> Html {
     html! {
         <tr class={row.change.map(change_class)} data-testid="row" data-table={row.table}
-            data-row-key={row.key.clone()} data-crc={row.crc.to_string()}
-            data-bytes={row.bytes.clone()}>
+            data-row-key={row.key.clone()} data-crc={row.crc.to_string()}>
             <th scope="row" class="inspector__text" title={row.table}>
                 <b>{ &row.meaning }</b>
                 <span class="disk-row__values mono">{ &row.values }</span>
