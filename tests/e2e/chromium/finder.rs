@@ -35,7 +35,14 @@ async fn dropped_log_is_looked_up() -> Result<()> {
         drop_file(&page, "out.log", &log.flat_map(u16::to_le_bytes).collect::<Vec<_>>()).await?;
         page.find(&by("finder-found")).await?;
         drop_file(&page, "gbk.log", b"\xcd\xf5\xd0\xa1").await?;
-        wait_for_text(&page, "finder-file-error", "is not UTF-8").await
+        wait_for_text(&page, "finder-file-error", "is not UTF-8").await?;
+
+        let log = "S1 sends a heartbeat\n".repeat(3_000) + "panic: find no region for 6b31";
+        drop_file(&page, "long.log", log.as_bytes()).await?;
+        wait_for_text(&page, "finder-log", "001").await?;
+        page.find(&by("finder-found").with("symptom", "no-region")).await?;
+        page.paste(&by("finder-text"), "commitIndex").await?;
+        wait_for_text(&page, "finder-log", "Clear the text").await
     })
     .await
 }

@@ -1,6 +1,7 @@
 //! The state of the symptom finder (*My test fails*): the query, and the checklist of causes.
 
 mod checklist;
+pub mod log;
 pub(crate) mod update;
 
 use std::rc::Rc;
@@ -17,6 +18,8 @@ pub use self::update::FinderMsg;
 pub struct Finder {
     /// The text that the user pasted or typed.
     pub text: String,
+    /// The latest text that was too long for `text`.
+    pub log: Option<log::Log>,
     /// The course that the user selected. If `None`, the course may be inferred from `text`.
     pub(crate) course: Option<Course>,
     /// The name of the test that the user selected, if any. An empty name selects all tests.

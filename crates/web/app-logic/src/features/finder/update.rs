@@ -56,7 +56,8 @@ impl Finder {
         self.has_changes |= !matches!(msg, FinderMsg::Suggest(_));
         match msg {
             FinderMsg::Refresh => requests.push(self.query(context.lang)),
-            FinderMsg::Query(text) => {
+            FinderMsg::Query(mut text) => {
+                self.hold_if_long(&mut text);
                 self.text = text;
                 self.is_edited = true;
                 requests.push(self.query(context.lang));
@@ -81,6 +82,7 @@ impl Finder {
             }
             FinderMsg::Browse => {
                 self.text.clear();
+                self.log = None;
                 requests.push(self.filter(self.shown_course(), None, context.lang));
             }
             FinderMsg::RuleOut(id, is_ruled_out) => {
@@ -155,7 +157,7 @@ impl Finder {
         Effect::Finder(Question {
             number: self.query_number,
             lang,
-            text: self.text.clone(),
+            text: self.query_text(),
             course: self.course,
             test: self.test.clone(),
         })

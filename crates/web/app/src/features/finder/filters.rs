@@ -70,7 +70,8 @@ pub(super) fn MatchStatus(AnswerProps { answer }: &AnswerProps) -> Html {
     let t = use_translation();
     let next = match (answer.course, answer.outcome) {
         (None, MatchQuality::Empty | MatchQuality::NoMatch) => key!("finder-select-course"),
-        (None, _) => key!("finder-several-courses"),
+        (None, MatchQuality::Keywords) => key!("finder-keywords-in-courses"),
+        (None, MatchQuality::Match) => key!("finder-several-courses"),
         (Some(_), MatchQuality::Empty | MatchQuality::NoMatch) => key!("finder-select-symptom"),
         (Some(_), MatchQuality::Keywords) => key!("finder-keywords"),
         (Some(_), MatchQuality::Match) => key!("finder-matched"),

@@ -1,13 +1,18 @@
-//! Looks up a log file that is dropped on the dialog.
+//! Looks up a log that is dropped on the dialog, or is too long for its text area.
 
-use app_logic::features::finder::FinderMsg;
+use app_logic::features::finder::{
+    FinderMsg,
+    log::{Log, MAX_LOG_MEGABYTES, MAX_TEXT_BYTES},
+};
+use i18n::{key, message};
+use ui::Button;
 use web_sys::File;
 use yew::{platform::spawn_local, prelude::*};
 
 use crate::{
     features::notices::notice_text,
-    hooks::{use_dispatch, use_file_drop, use_selector, use_translation},
-    platform::files,
+    hooks::{Dispatch, use_dispatch, use_file_drop, use_selector, use_translation},
+    platform::{clipboard::pasted_text, files},
 };
 
 /// Shows why the latest file cannot be read, until the text changes. The dialog would cover a
@@ -17,9 +22,9 @@ pub(super) fn LogFile() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
     let error = use_state(|| None);
-    let text_length = *use_selector(|page| page.finder.text.len());
+    let query = use_selector(|page| (page.finder.text.len(), page.finder.log.clone()));
     let set_error = error.setter();
-    use_effect_with(text_length, move |_| set_error.set(None));
+    use_effect_with(query, move |_| set_error.set(None));
 
     let set_error = error.setter();
     use_file_drop(Callback::from(move |dropped: Vec<File>| {
@@ -35,6 +40,45 @@ pub(super) fn LogFile() -> Html {
             <p class="finder__error" role="alert" data-testid="finder-file-error">
                 { notice_text(&t, notice) }
             </p>
+        }
+    }
+}
+
+/// Returns the listener that keeps a long paste out of the text area.
+pub(super) fn take_long_paste(dispatch: &Dispatch) -> Callback<Event> {
+    let dispatch = dispatch.clone();
+    Callback::from(move |event: Event| {
+        if let Some(text) = pasted_text(&event).filter(|text| text.len() > MAX_TEXT_BYTES) {
+            event.prevent_default();
+            dispatch.send(FinderMsg::Query(text));
+        }
+    })
+}
+
+/// Stands for a log that the text area does not show.
+#[component]
+pub(super) fn HeldLog() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let is_searched = *use_selector(|page| page.finder.text.is_empty());
+    let log = use_selector(|page| page.finder.log.clone());
+    match &*log {
+        None => Html::default(),
+        Some(Log::TooLarge) => html! {
+            <p class="finder__error" role="alert" data-testid="finder-log">
+                { t.t(message!("finder-log-too-large", limit = MAX_LOG_MEGABYTES)) }
+            </p>
+        },
+        Some(Log::Held { lines, .. }) => {
+            let status = if is_searched { key!("finder-log") } else { key!("finder-log-unused") };
+            html! {
+                <div class="finder__filters" data-testid="finder-log">
+                    <span>{ t.t(message!(status, count = *lines)) }</span>
+                    <Button small=true icon="x" onclick={dispatch.on(FinderMsg::Browse)}>
+                        { t.t(key!("finder-log-remove")) }
+                    </Button>
+                </div>
+            }
         }
     }
 }

@@ -46,7 +46,7 @@ fn Finder() -> Html {
                 autofocus={browser::may_take_focus()}
                 rows={rows.to_string()} spellcheck="false" autocapitalize="off"
                 aria-label={t.t(key!("finder-label"))} placeholder={t.t(key!("finder-hint"))}
-                value={finder.text.clone()}
+                value={finder.text.clone()} onpaste={log_file::take_long_paste(&dispatch)}
                 oninput={dispatch.callback(|event: InputEvent|
                     FinderMsg::Query(field_value(&event)))} />
             <log_file::LogFile />
@@ -58,6 +58,7 @@ fn Finder() -> Html {
                     </Button>
                 </p>
             }
+            <log_file::HeldLog />
             if let Some(reason) = &finder.failure {
                 <p class="finder__error" role="alert" data-testid="finder-failure">
                     { t.t(message!("finder-failed", reason = reason.clone())) }

@@ -8,14 +8,13 @@ use app_logic::{
 };
 use i18n::{Lang, key};
 use ui::{Dialog, browser, field_value};
-use wasm_bindgen::JsCast;
-use web_sys::ClipboardEvent;
 use yew::prelude::*;
 
 use self::result::{SearchResult, result_id};
 use crate::{
     app::translator,
     hooks::{use_dispatch, use_selector, use_shared_model, use_translation},
+    platform::clipboard::pasted_text,
 };
 
 /// The dialog, while it is open.
@@ -136,8 +135,4 @@ fn Search() -> Html {
             </p>
         </Dialog>
     }
-}
-
-fn pasted_text(event: &Event) -> Option<String> {
-    event.unchecked_ref::<ClipboardEvent>().clipboard_data()?.get_data("text").ok()
 }

@@ -1,0 +1,71 @@
+//! A long log. It stays out of the text area, which would lay all of it out again for each key.
+
+use std::rc::Rc;
+
+/// The longest text that the text area gets, in bytes.
+pub const MAX_TEXT_BYTES: usize = 50_000;
+/// Maximum size of a log, in megabytes.
+pub const MAX_LOG_MEGABYTES: usize = 100;
+
+/// Clones share the text, and compare equal without reading it.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Log {
+    Held { text: Rc<String>, lines: usize },
+    TooLarge,
+}
+
+impl super::Finder {
+    /// Takes `text` as the log if it is too long for the text area.
+    pub(super) fn hold_if_long(&mut self, text: &mut String) {
+        if text.len() <= MAX_TEXT_BYTES {
+            self.log.take_if(|log| *log == Log::TooLarge);
+            return;
+        }
+        let text = std::mem::take(text);
+        self.log = Some(if text.len() > MAX_LOG_MEGABYTES * 1_000_000 {
+            Log::TooLarge
+        } else {
+            Log::Held { lines: text.lines().count(), text: Rc::new(text) }
+        });
+    }
+
+    /// What to look up: the content of the text area, or the log if there is none.
+    pub(super) fn query_text(&self) -> String {
+        match &self.log {
+            Some(Log::Held { text, .. }) if self.text.is_empty() => String::clone(text),
+            _ => self.text.clone(),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+    use crate::{
+        Effect, Model, commands::tests::open_page, features::finder::FinderMsg, fixtures::frame,
+        testing::dispatch,
+    };
+
+    /// The length of the text that the worker gets.
+    fn sent_bytes(model: &mut Model, msg: FinderMsg) -> usize {
+        match &dispatch(model, msg)[..] {
+            [Effect::Finder(question)] => question.text.len(),
+            _ => panic!("expected one question"),
+        }
+    }
+
+    #[test]
+    fn long_log_stays_out_of_the_text_and_of_typed_queries() {
+        let mut model = open_page(frame(1_000));
+        let query = |text: &str, count| FinderMsg::Query(text.repeat(count));
+        assert_eq!(sent_bytes(&mut model, query("a\n", 50_000)), 100_000);
+        assert_eq!(model.finder.text, "");
+        assert!(matches!(model.finder.log, Some(Log::Held { lines: 50_000, .. })));
+        assert_eq!(sent_bytes(&mut model, query("a", 1)), 1);
+        assert_eq!(sent_bytes(&mut model, query("", 0)), 100_000);
+        assert_eq!(sent_bytes(&mut model, FinderMsg::Browse), 0);
+
+        assert_eq!(sent_bytes(&mut model, query("a", MAX_LOG_MEGABYTES * 1_000_000 + 1)), 0);
+        assert!(model.finder.log == Some(Log::TooLarge));
+    }
+}
