@@ -21,6 +21,11 @@ submissions-check = Check links
 ## Errors
 
 submissions-no-links = No run links found. A run link contains #run=.
+submissions-list-too-large = The list is too large. Check at most { $limit } MB at a time.
+submissions-too-many-rows = The list has too many rows. Check at most { $limit } at a time, including empty ones.
+submissions-ambiguous-quote = Row { $row } has a quotation mark (") that is closed only on a later line, so it is unclear where the row ends. Remove such marks, or the line breaks in that cell.
+submissions-list-workbook = { $file } is a workbook or an archive. Save the sheet as “CSV UTF-8”, or paste its cells.
+submissions-list-encoding = { $file } is not UTF-8 text. Save it as “CSV UTF-8”, or paste its cells.
 submissions-failed = The check failed. Check your network connection and try again.
 submissions-no-assignment = Paste the assignment that you gave your students, or choose its scenario file.
 submissions-not-an-assignment = This URL is not an assignment. Paste the playground's URL, iframe or element from your course page, or choose the scenario file.

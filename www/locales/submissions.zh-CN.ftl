@@ -21,6 +21,11 @@ submissions-check = 检查链接
 ## Errors
 
 submissions-no-links = 列表中没有指向运行的链接。这样的链接包含 #run=。
+submissions-list-too-large = 列表过大。每次最多检查 { $limit } MB。
+submissions-too-many-rows = 列表行数过多。每次最多检查 { $limit } 行（含空行）。
+submissions-ambiguous-quote = 第 { $row } 行的引号（"）到后面的行才闭合，无法确定这一行在哪里结束。请删除这类引号，或删除该单元格中的换行。
+submissions-list-workbook = { $file } 是工作簿或压缩包。请把工作表另存为“CSV UTF-8”，或直接粘贴单元格。
+submissions-list-encoding = { $file } 不是 UTF-8 文本。请另存为“CSV UTF-8”，或直接粘贴单元格。
 submissions-failed = 检查无法运行。请检查网络连接后重试。
 submissions-no-assignment = 请粘贴你布置给学生的作业，或选择它的场景文件。
 submissions-not-an-assignment = 这个 URL 不是作业。请粘贴课程页面中 Playground 的 URL、iframe 或元素，或选择场景文件。

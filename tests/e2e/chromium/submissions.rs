@@ -174,12 +174,13 @@ async fn many_different_runs_are_checked_in_list_order() -> Result<()> {
         page.find(&by("check")).await?;
         let has_cluster: bool = page.eval("return 'conductor' in window", &[]).await?;
         ensure!(!has_cluster);
-        let files = json!({ "list.csv": list, "week5.toml": format!("{CHALLENGE_PREFIX}]") });
+        let challenge = format!("{CHALLENGE_PREFIX}]");
+        let files = json!({ "list.csv": list, "week5.toml": challenge });
         fill_form(&page, json!({}), files).await?;
         wait_for_text(&page, "file-name", "week5.toml").await?;
-        // The two files are read concurrently, and loading the list would cancel a running check.
-        let list = "return document.getElementById('list').value || null";
-        let _: String = until("the list is loaded", TIMEOUT, || page.eval(list, &[])).await?;
+        // A list that is dropped again replaces the first.
+        fill_form(&page, json!({}), json!({ "list.csv": list, "new.toml": challenge })).await?;
+        wait_for_text(&page, "file-name", "new.toml").await?;
         let rows = run_check(&page, 20 * TIMEOUT).await?;
         let names: Vec<String> = (0..=count).map(|index| format!("Student {index}")).collect();
         ensure!(column_cells(&rows, 0) == names, "{rows:?}");
@@ -201,7 +202,9 @@ async fn wrong_file_or_assignment_gives_no_grades() -> Result<()> {
         drop_file(&page, "list.xlsx", b"PK\x03\x04").await?;
         wait_for_text(&page, "error", "is a workbook").await?;
         drop_file(&page, "list.csv", b"\xcd\xf5\xd0\xa1").await?;
-        wait_for_text(&page, "error", "is not UTF-8").await?;
+        wait_for_text(&page, "error", "is not UTF-8 text. Save it as “CSV").await?;
+        drop_file(&page, "week5.toml", b"\xcd\xf5\xd0\xa1").await?;
+        wait_for_text(&page, "error", "Save it as UTF-8, or").await?;
 
         let fields =
             json!({ "list": list, "embed": "https://a.example/week5", "goal": "connected" });

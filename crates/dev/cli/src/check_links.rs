@@ -4,7 +4,7 @@
 //! if any submission fails, and 0 if all of them pass. It is 2 if none fails, but a link, the input
 //! file or the challenge cannot be checked.
 
-use std::io::{self, Write as _};
+use std::io::{self, Read as _, Write as _};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -12,14 +12,14 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 use std::time::Instant;
 
-use anyhow::{Context, Result, ensure};
+use anyhow::{Context, Result, anyhow};
 use clap::Args;
-use i18n::{Lang, Locale};
+use i18n::{Lang, Locale, message};
 use protocol::{
-    submissions::{File, Report, Row, Status, Task},
-    text_file,
+    submissions::{File, MAX_LIST_BYTES, Report, Row, Status, Task},
+    text_file::{self, NotText},
 };
-use submissions::{LinkVerdict, PreparedChallenge, Submission, TIMEOUT_SECS, Unchecked, report};
+use submissions::{LinkVerdict, ListError, PreparedChallenge, Submission, Unchecked, report};
 
 /// Options of `check-links`.
 #[derive(Debug, Args)]
@@ -73,6 +73,26 @@ fn read_file(path: &Path) -> Result<File> {
     Ok(File { name, bytes })
 }
 
+fn read_list(path: &Path, locale: &Locale) -> Result<Vec<Submission>> {
+    let file = path.display().to_string();
+    let invalid = |error: ListError| anyhow!("{file}: {}", locale.translate(&error.message()));
+    let mut bytes = Vec::new();
+    std::fs::File::open(path)
+        .and_then(|file| file.take(MAX_LIST_BYTES as u64 + 1).read_to_end(&mut bytes))
+        .with_context(|| format!("cannot read {file}"))?;
+    if bytes.len() > MAX_LIST_BYTES {
+        return Err(invalid(ListError::TooLarge));
+    }
+    let text = text_file::decode(&bytes).map_err(|error| {
+        let file = file.as_str();
+        anyhow!(locale.t(match error {
+            NotText::Workbook => message!("submissions-list-workbook", file),
+            NotText::Encoding => message!("submissions-list-encoding", file),
+        }))
+    })?;
+    submissions::parse_submission_list(&text).map_err(invalid)
+}
+
 fn check_submissions(options: &CheckLinks, locale: &Locale) -> Result<Report> {
     let challenge = PreparedChallenge::open(&Task {
         embed: options.embed.clone().unwrap_or_default(),
@@ -80,11 +100,7 @@ fn check_submissions(options: &CheckLinks, locale: &Locale) -> Result<Report> {
         goal: options.goal.clone().unwrap_or_default(),
         allow: options.allow.clone().unwrap_or_default(),
     })?;
-    let File { name, bytes } = read_file(&options.file)?;
-    let text = text_file::decode(&bytes).with_context(|| format!("cannot read {name}"))?;
-    let list = submissions::parse_submission_list(&text);
-    let has_link = list.iter().any(|entry| !entry.runs.is_empty());
-    ensure!(has_link, "{name} has no link with #run=");
+    let list = read_list(&options.file, locale)?;
     let rows = check_in_parallel(&challenge, &list, locale);
     Ok(report::build_report(&challenge, rows, locale))
 }
@@ -124,8 +140,9 @@ fn check_submission(
     locale: &Locale,
 ) -> Row {
     let start = Instant::now();
-    let is_overdue = || start.elapsed().as_secs() >= TIMEOUT_SECS;
-    let outcome = catch_unwind(AssertUnwindSafe(|| challenge.check(submission, &is_overdue)))
-        .unwrap_or(LinkVerdict::Unchecked(Unchecked::Failed));
+    let real_us = || u64::try_from(start.elapsed().as_micros()).unwrap_or(u64::MAX);
+    let check = || challenge.check_with_timeout(submission, &real_us);
+    let outcome =
+        catch_unwind(AssertUnwindSafe(check)).unwrap_or(LinkVerdict::Unchecked(Unchecked::Failed));
     report::build_result_row(submission, &outcome, locale)
 }

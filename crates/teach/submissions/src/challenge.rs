@@ -261,7 +261,7 @@ impl Embed {
             return Err(TaskError::NotAnAssignment);
         }
         if let Some(run) = &self.link {
-            return Ok(Start::Recorded(Recording::decode_any(run)?));
+            return Ok(Start::Recorded(replay::decode_link(run, RULE_REGISTRIES)?));
         }
         if let Some(address) = &self.scenario
             && let Some(text) = built_in_file(address)

@@ -7,7 +7,7 @@ use std::mem::discriminant;
 
 use cluster::{
     ExternalInput, Position, RecordedInput, Recording, RecordingError, Segment,
-    replay::{Continuation, Divergence, Feed},
+    replay::{self, Continuation, Divergence, Feed},
 };
 use mutants::RULE_REGISTRIES;
 use scenario::challenge::Moves;
@@ -23,7 +23,7 @@ use types::{
 };
 
 use crate::{
-    Ending, LinkVerdict, Played, PreparedChallenge, Refusal, Submission, Unchecked,
+    Ending, LinkVerdict, Played, PreparedChallenge, Refusal, Submission, TIMEOUT_SECS, Unchecked,
     play::{OnDifference, Player, Stopped},
 };
 
@@ -51,6 +51,17 @@ impl PreparedChallenge {
             Ok(played) => LinkVerdict::Played(Box::new(played)),
             Err(outcome) => outcome,
         }
+    }
+
+    /// Like [`Self::check`], with the timeout for one link. `real_us` reads a clock in microseconds.
+    #[must_use]
+    pub fn check_with_timeout(
+        &self,
+        submission: &Submission,
+        real_us: &dyn Fn() -> u64,
+    ) -> LinkVerdict {
+        let deadline = real_us() + TIMEOUT_SECS * 1_000_000;
+        self.check(submission, &|| real_us() > deadline)
     }
 
     /// The moves of a run of this challenge, up to the time `end`.
@@ -235,7 +246,7 @@ fn check_settings(found: &Settings, wanted: &Settings) -> Result<(), Refusal> {
     }
 }
 
-/// Decodes the recorded run in a submission's link. The recording must have exactly one segment.
+/// Decodes the recorded run in a submission's link. Only its last segment can be the student's.
 fn decode_segment(submission: &Submission) -> Result<Segment, LinkVerdict> {
     let fragment = match &submission.runs[..] {
         [] => return Err(LinkVerdict::NoLink),
@@ -252,10 +263,8 @@ fn decode_segment(submission: &Submission) -> Result<Segment, LinkVerdict> {
     let bytes = decode_fragment(fragment).and_then(Result::ok).unwrap_or_default();
     let run = LinkPayload::decode(&bytes).map_err(|release| unreadable(release.into()))?.recording;
     let chunks = Recording::decompress_link(&run, MAX_UNPACKED_BYTES).map_err(unreadable)?;
-    let recording = Recording::decode(&chunks).map_err(unreadable)?;
-    let Ok([segment]) = <[Segment; 1]>::try_from(recording.segments) else {
-        return Err(Refusal::OtherStart.into());
-    };
+    let mut recording = replay::decode_without_disks(&chunks).map_err(unreadable)?;
+    let segment = recording.segments.pop().expect("a decoded recording has a segment");
     if segment.end.seq > MAX_EVENTS || segment.inputs.len() > MAX_INPUTS {
         return Err(RUN_TOO_LONG);
     }

@@ -9,7 +9,7 @@
 //! * [`report`] translates outcomes into rows and a table for spreadsheets.
 //!
 //! This crate does not read the clock or spawn threads. Its callers, the web UI and
-//! `cargo xtask check-links`, handle timeouts and parallelism.
+//! `cargo xtask check-links`, provide both.
 
 mod challenge;
 mod check;
@@ -19,8 +19,8 @@ pub mod report;
 mod verdict;
 
 pub use challenge::{PreparedChallenge, TaskError};
-pub use list::{Submission, parse_submission_list};
+pub use list::{ListError, Submission, parse_submission_list};
 pub use verdict::{Ending, Leader, LinkVerdict, Played, Refusal, Unchecked};
 
 /// Timeout for checking one link, in real seconds.
-pub const TIMEOUT_SECS: u64 = 60;
+const TIMEOUT_SECS: u64 = 60;

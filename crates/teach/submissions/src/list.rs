@@ -3,10 +3,39 @@
 //! The `csv` crate does not fit. It skips empty rows, needs to know the separator, and lets one
 //! unclosed quote in a typed list swallow all later rows.
 
+use std::borrow::Cow;
+
+use i18n::{Message, message};
 use serde::{Deserialize, Serialize};
-use teach_types::link::find_links;
+use teach_types::{
+    link::find_links,
+    submissions::{MAX_LIST_BYTES, MAX_LIST_MEGABYTES, MAX_LIST_ROWS},
+};
 
 const CELL_SEPARATORS: [char; 5] = ['\t', ',', ';', '，', '；'];
+
+/// Why none of a list's rows are checked.
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum ListError {
+    TooLarge,
+    TooManyRows,
+    /// The row with this 1-based number is either one row with a line break in a quoted cell, or
+    /// several with stray quotes. A wrong guess would put all later results beside other students.
+    AmbiguousQuote(usize),
+    NoLinks,
+}
+
+impl ListError {
+    #[must_use]
+    pub fn message(self) -> Message {
+        match self {
+            Self::TooLarge => message!("submissions-list-too-large", limit = MAX_LIST_MEGABYTES),
+            Self::TooManyRows => message!("submissions-too-many-rows", limit = MAX_LIST_ROWS),
+            Self::AmbiguousQuote(row) => message!("submissions-ambiguous-quote", row),
+            Self::NoLinks => message!("submissions-no-links"),
+        }
+    }
+}
 
 /// One row of the list. It is a submission if it has a link.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -20,8 +49,14 @@ pub struct Submission {
 
 /// Reads every row, also a header or an empty one, so that the results line up with the spreadsheet
 /// that the list came from.
-#[must_use]
-pub fn parse_submission_list(text: &str) -> Vec<Submission> {
+///
+/// # Errors
+///
+/// Fails if the list is too long, if its rows cannot be told apart, or if it has no link.
+pub fn parse_submission_list(text: &str) -> Result<Vec<Submission>, ListError> {
+    if text.len() > MAX_LIST_BYTES {
+        return Err(ListError::TooLarge);
+    }
     let text = text.trim_start_matches('\u{feff}').replace("\r\n", "\n").replace('\r', "\n");
     // A spreadsheet hides this line, which only names the separator.
     let mut rest = match text.split_once('\n') {
@@ -33,37 +68,126 @@ pub fn parse_submission_list(text: &str) -> Vec<Submission> {
     let separators: &[char] = if has_tabs { &['\t'] } else { &CELL_SEPARATORS };
     let mut list = Vec::new();
     while !rest.is_empty() {
-        let (cells, remaining) = split_row(rest, separators);
-        list.push(parse_submission(&cells));
+        if list.len() == MAX_LIST_ROWS {
+            return Err(ListError::TooManyRows);
+        }
+        let (row, remaining) = Row::split(rest, separators);
+        if row.may_be_several(separators) {
+            return Err(ListError::AmbiguousQuote(list.len() + 1));
+        }
+        list.push(row.into_submission());
         rest = remaining;
     }
-    list
+    if list.iter().all(|submission| submission.runs.is_empty()) {
+        return Err(ListError::NoLinks);
+    }
+    Ok(list)
 }
 
-/// Returns the cells of the first row and the remaining text. Line breaks within a quoted cell do
-/// not end the row, so a student cannot inject a row under another student's name.
-fn split_row<'a>(mut text: &'a str, separators: &[char]) -> (Vec<String>, &'a str) {
-    let is_cell_delimiter = |ch| ch == '\n' || separators.contains(&ch);
-    let mut cells = Vec::new();
-    loop {
-        let (cell, rest) = split_quoted_cell(text, is_cell_delimiter).unwrap_or_else(|| {
-            let (cell, rest) = text.split_at(text.find(is_cell_delimiter).unwrap_or(text.len()));
-            (cell.to_owned(), rest)
-        });
-        cells.push(cell);
-        match rest.strip_prefix(separators) {
-            Some(rest) => text = rest,
-            None => return (cells, rest.strip_prefix('\n').unwrap_or(rest)),
+#[derive(Default)]
+struct Row<'a> {
+    source: &'a str,
+    name: String,
+    runs: Vec<String>,
+    separator_count: usize,
+    /// Whether a cell with a line break starts and ends with what could be a ditto mark.
+    has_ditto_marks: bool,
+}
+
+impl<'a> Row<'a> {
+    /// Returns the first row and the remaining text. Line breaks within a quoted cell do not end
+    /// the row, so a student cannot inject a row under another student's name.
+    fn split(text: &'a str, separators: &[char]) -> (Self, &'a str) {
+        let is_delimiter = |ch| ch == '\n' || separators.contains(&ch);
+        let mut row = Self::default();
+        let mut rest = text;
+        loop {
+            let (cell, after) = split_quoted_cell(rest, is_delimiter)
+                .unwrap_or_else(|| split_plain_cell(rest, is_delimiter));
+            // An answer often has blank lines around it.
+            let is_padded = cell.starts_with('\n') && cell.ends_with('\n');
+            row.has_ditto_marks |= cell.starts_with(is_delimiter)
+                && cell.ends_with(is_delimiter)
+                && cell.contains('\n')
+                && !is_padded;
+            row.push_cell(&cell);
+            let Some(next) = after.strip_prefix(separators) else {
+                row.source = &text[..text.len() - after.len()];
+                return (row, after.strip_prefix('\n').unwrap_or(after));
+            };
+            row.separator_count += 1;
+            rest = next;
         }
+    }
+
+    /// Whether the row has several lines, of which the first and the last look like whole rows.
+    fn may_be_several(&self, separators: &[char]) -> bool {
+        let (Some((first, _)), Some((_, last))) =
+            (self.source.split_once('\n'), self.source.rsplit_once('\n'))
+        else {
+            return false;
+        };
+        let counts = [first, last].map(|line| {
+            // In a table, these are the commas of a sentence.
+            let in_prose = line.matches(", ").chain(line.matches('，')).count();
+            let all = line.matches(separators).count();
+            if self.separator_count > 0 && separators.len() > 1 { all - in_prose } else { all }
+        });
+        let have_links = [first, last].iter().all(|line| !find_links(line).is_empty());
+        let have_all_cells = counts.iter().all(|count| *count >= self.separator_count);
+        let have_same_cells = counts[0] == counts[1] && counts[0] > 0;
+        // The last cell of one line and the first of the next.
+        let are_marks_adjacent = first.ends_with('"') && last.starts_with('"');
+        self.has_ditto_marks
+            || (have_all_cells && (have_same_cells || have_links))
+            || (are_marks_adjacent && have_links)
+    }
+
+    fn push_cell(&mut self, cell: &str) {
+        let mut start = 0;
+        for link in find_links(cell) {
+            let before = cell[start..link.range.start].trim_end();
+            self.push_text(before.trim_end_matches([':', '：', ',', '<']));
+            start =
+                cell.len() - cell[link.range.end..].trim_start_matches([':', '：', ',', '>']).len();
+            self.runs.push(link.fragment);
+        }
+        self.push_text(&cell[start..]);
+    }
+
+    fn push_text(&mut self, text: &str) {
+        let text = text.trim();
+        if !text.is_empty() && !self.name.is_empty() {
+            self.name += ", ";
+        }
+        self.name += text;
+    }
+
+    fn into_submission(mut self) -> Submission {
+        self.runs.sort();
+        self.runs.dedup();
+        Submission { name: sanitize(&self.name), runs: self.runs }
     }
 }
 
-/// Splits `text` into the contents of its first cell and the remaining text. Returns `None` if that
-/// cell is not entirely enclosed in quotes.
+/// Splits `text` into its first cell and the remaining text.
+fn split_plain_cell(text: &str, is_delimiter: impl Fn(char) -> bool) -> (Cow<'_, str>, &str) {
+    // Proofpoint ends a link with `__;BASE64!!…`.
+    let is_in_link = |at: usize| {
+        let is_base64 = |ch: char| ch.is_ascii_alphanumeric() || "-_".contains(ch);
+        let tail = text[at..].strip_prefix(';').filter(|_| text[..at].ends_with("__"));
+        tail.is_some_and(|tail| tail.trim_start_matches(is_base64).starts_with("!!"))
+    };
+    let end = text.match_indices(is_delimiter).map(|(at, _)| at).find(|at| !is_in_link(*at));
+    let (cell, rest) = text.split_at(end.unwrap_or(text.len()));
+    (cell.into(), rest)
+}
+
+/// Like [`split_plain_cell`], but returns `None` unless the cell is entirely enclosed in quotes.
 fn split_quoted_cell(
     text: &str,
-    is_cell_delimiter: impl Fn(char) -> bool,
-) -> Option<(String, &str)> {
+    is_delimiter: impl Fn(char) -> bool,
+) -> Option<(Cow<'_, str>, &str)> {
     let mut rest = text.strip_prefix('"')?;
     let mut cell = String::new();
     loop {
@@ -71,33 +195,12 @@ fn split_quoted_cell(
         cell.push_str(part);
         // Two consecutive quotes stand for one. A single quote ends the cell.
         let Some(after_escape) = after.strip_prefix('"') else {
-            let is_cell_end = after.chars().next().is_none_or(is_cell_delimiter);
-            return is_cell_end.then_some((cell, after));
+            let is_cell_end = after.chars().next().is_none_or(is_delimiter);
+            return is_cell_end.then_some((cell.into(), after));
         };
         cell.push('"');
         rest = after_escape;
     }
-}
-
-fn parse_submission(cells: &[String]) -> Submission {
-    let (mut texts, mut runs) = (Vec::new(), Vec::new());
-    for cell in cells {
-        let mut start = 0;
-        for link in find_links(cell) {
-            texts.push(
-                cell[start..link.range.start].trim_end().trim_end_matches([':', '：', ',', '<']),
-            );
-            start =
-                cell.len() - cell[link.range.end..].trim_start_matches([':', '：', ',', '>']).len();
-            runs.push(link.fragment);
-        }
-        texts.push(&cell[start..]);
-    }
-    runs.sort();
-    runs.dedup();
-    let texts: Vec<&str> =
-        texts.into_iter().map(str::trim).filter(|text| !text.is_empty()).collect();
-    Submission { name: sanitize(&texts.join(", ")), runs }
 }
 
 /// Replaces control characters and bidirectional overrides with spaces.

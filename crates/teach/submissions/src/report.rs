@@ -15,8 +15,8 @@ use crate::{
 
 /// Maximum number of actions that a row lists.
 const MAX_ACTIONS_SHOWN: usize = 3;
-/// Maximum characters per listed action.
-const MAX_ACTION_CHARS: usize = 60;
+/// Maximum characters of a listed action, or of another row's name.
+const MAX_QUOTED_CHARS: usize = 60;
 
 /// Loads the submission checker's built-in translations for `lang`.
 #[must_use]
@@ -180,7 +180,7 @@ impl Played {
             .actions
             .iter()
             .skip(count.saturating_sub(MAX_ACTIONS_SHOWN))
-            .map(|action| truncate_action(action))
+            .map(|action| truncate(action))
             .collect();
         message!(key, actions = join_items(shown), count)
     }
@@ -202,7 +202,7 @@ impl Refusal {
                 message!(
                     "submissions-forbidden",
                     at = format_seconds(*at),
-                    action = truncate_action(action),
+                    action = truncate(action),
                     permission = word.map_or("", |(word, _)| word)
                 )
             }
@@ -220,9 +220,11 @@ impl Unchecked {
             Self::OtherRelease(OtherRelease::Newer) => message!("submissions-newer"),
             Self::NotRepeated { verdict, skipped } => {
                 let mut messages = vec![message!("submissions-not-repeated")];
-                messages.extend(skipped.as_deref().map(|action| {
-                    message!("submissions-skipped", action = truncate_action(action))
-                }));
+                messages.extend(
+                    skipped
+                        .as_deref()
+                        .map(|action| message!("submissions-skipped", action = truncate(action))),
+                );
                 messages.extend(verdict.messages());
                 return messages;
             }
@@ -255,10 +257,10 @@ fn format_seconds(at: VirtualTime) -> String {
     format!("{}.{:03}", ms / 1_000, ms % 1_000)
 }
 
-fn truncate_action(action: &str) -> String {
-    match action.char_indices().nth(MAX_ACTION_CHARS) {
-        Some((end, _)) => format!("{}…", &action[..end]),
-        None => action.to_owned(),
+fn truncate(text: &str) -> String {
+    match text.char_indices().nth(MAX_QUOTED_CHARS) {
+        Some((end, _)) => format!("{}…", &text[..end]),
+        None => text.to_owned(),
     }
 }
 
@@ -284,7 +286,7 @@ fn mark_duplicates(rows: &mut [Row], locale: &Locale) {
             let other = if index == group[0] { group[1] } else { group[0] };
             let name = match rows[other].name.as_str() {
                 "" => locale.t(message!("submissions-row", number = other + 1)),
-                name => name.to_owned(),
+                name => truncate(name),
             };
             let note = match group.len() - 2 {
                 0 => message!("submissions-duplicate"),

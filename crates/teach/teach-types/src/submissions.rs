@@ -2,6 +2,12 @@
 
 use serde::{Deserialize, Serialize};
 
+/// Maximum size of a list of submissions, as a file or as UTF-8 text, in megabytes.
+pub const MAX_LIST_MEGABYTES: usize = 20;
+pub const MAX_LIST_BYTES: usize = MAX_LIST_MEGABYTES * 1_000_000;
+/// Maximum number of rows in a list, including empty ones.
+pub const MAX_LIST_ROWS: usize = 20_000;
+
 /// A challenge as the instructor specifies it. Empty strings mean "not set".
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Task {

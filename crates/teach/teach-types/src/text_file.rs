@@ -6,9 +6,9 @@ const WORKBOOK_SIGNATURES: [&[u8]; 2] = [b"PK\x03\x04", b"\xd0\xcf\x11\xe0"];
 /// Why a file has no text.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
 pub enum NotText {
-    #[error("it is a workbook or an archive; save the sheet as CSV UTF-8, or paste its cells")]
+    #[error("it is an archive or an office document; provide the text file itself")]
     Workbook,
-    #[error("it is not UTF-8 text; save it as UTF-8 (in a spreadsheet, CSV UTF-8), or paste it")]
+    #[error("it is not UTF-8 text; save it as UTF-8")]
     Encoding,
 }
 

@@ -3,7 +3,9 @@
 
 use i18n::Lang;
 use serde::{Deserialize, Serialize};
-pub use teach_types::submissions::{File, Report, Row, Status, Task};
+pub use teach_types::submissions::{
+    File, MAX_LIST_BYTES, MAX_LIST_MEGABYTES, Report, Row, Status, Task,
+};
 
 /// A request to check a list of submissions. It is the only message that the worker receives.
 #[derive(Debug, Clone, Serialize, Deserialize)]
@@ -14,7 +16,7 @@ pub struct Job {
     pub lang: Lang,
 }
 
-/// A message from the worker: an updated report, sent whenever rows change, or why nothing can be
+/// A message from the worker: an updated report, sent as the check advances, or why nothing can be
 /// checked.
 pub type Response = Result<Report, JobError>;
 
@@ -24,7 +26,7 @@ pub enum JobError {
     /// The challenge is invalid.
     #[error("{0}")]
     Challenge(String),
-    /// The list has no link.
+    /// The list is invalid, or has no link.
     #[error("{0}")]
-    NoLinks(String),
+    List(String),
 }

@@ -4,16 +4,16 @@
 
 use std::{cell::RefCell, rc::Rc};
 
-use gloo_timers::callback::Timeout;
-use i18n::{Lang, Locale, key};
+use i18n::{Lang, Locale};
 use port::{Client, Server};
 use protocol::submissions::{Job, JobError, Response, Row, Task};
 use serde::{Deserialize, Serialize};
-use submissions::{LinkVerdict, PreparedChallenge, Submission, TIMEOUT_SECS, Unchecked, report};
+use submissions::{LinkVerdict, PreparedChallenge, Submission, Unchecked, report};
 
 const MAX_CHECKERS: usize = 8;
-/// Delay before a report is sent, in milliseconds. Results that arrive meanwhile are batched.
-const REPORT_INTERVAL_MS: u32 = 100;
+/// How often the page gets new results. A report has all rows, so their number must not grow with
+/// the list.
+const MAX_REPORTS: usize = 20;
 
 const PAGE: Server<Job, Response> = Server::NEW;
 /// A checker's connection to the coordinator. The response to `Open` is `None`, and the response to
@@ -39,8 +39,7 @@ pub(crate) fn run_checker() {
         }
         Request::Check(submission) => {
             let (challenge, locale) = opened.as_ref().expect("`Open` is the first request");
-            let deadline = port::real_us() + TIMEOUT_SECS * 1_000_000;
-            let outcome = challenge.check(&submission, &|| port::real_us() > deadline);
+            let outcome = challenge.check_with_timeout(&submission, &port::real_us);
             COORDINATOR.send(&Some(report::build_result_row(&submission, &outcome, locale)));
         }
     });
@@ -52,7 +51,7 @@ pub(crate) fn run() {
     PAGE.serve(|job| match Coordinator::new(job) {
         Ok(coordinator) => {
             let cores = port::global_scope().navigator().hardware_concurrency() as usize;
-            let count = cores.clamp(1, MAX_CHECKERS).min(coordinator.list.len());
+            let count = coordinator.checker_count(cores);
             coordinator.send_report();
             let coordinator = Rc::new(RefCell::new(coordinator));
             for _ in 0..count {
@@ -76,7 +75,8 @@ struct Coordinator {
     next: usize,
     /// The checker workers by ID. An entry is `None` once that checker has finished or failed.
     checkers: Vec<Option<Checker>>,
-    is_report_scheduled: bool,
+    /// The number of rows that have a result.
+    done: usize,
 }
 
 struct Checker {
@@ -90,10 +90,8 @@ impl Coordinator {
         let locale = report::load_locale(lang);
         let challenge = PreparedChallenge::open(&task)
             .map_err(|error| JobError::Challenge(locale.translate(&error.message())))?;
-        let list = submissions::parse_submission_list(&list);
-        if list.iter().all(|submission| submission.runs.is_empty()) {
-            return Err(JobError::NoLinks(locale.t(key!("submissions-no-links"))));
-        }
+        let list = submissions::parse_submission_list(&list)
+            .map_err(|error| JobError::List(locale.translate(&error.message())))?;
         let waiting = |submission| report::build_pending_row(submission, &locale);
         Ok(Self {
             open: Request::Open(task, lang),
@@ -103,8 +101,20 @@ impl Coordinator {
             list,
             next: 0,
             checkers: Vec::new(),
-            is_report_scheduled: false,
+            done: 0,
         })
+    }
+
+    fn checker_count(&self, cores: usize) -> usize {
+        cores.clamp(1, MAX_CHECKERS).min(self.list.len())
+    }
+
+    /// Returns whether a report is due.
+    fn finish_row(&mut self, index: usize, row: Row) -> bool {
+        self.rows[index] = row;
+        self.done += 1;
+        self.done == self.rows.len()
+            || self.done.is_multiple_of(self.rows.len().div_ceil(MAX_REPORTS))
     }
 
     fn send_report(&self) {
@@ -134,19 +144,12 @@ fn on_checker_response(
     let Some(Checker { client, current }) = coordinator.checkers[id].take() else {
         return;
     };
-    if !coordinator.is_report_scheduled {
-        coordinator.is_report_scheduled = true;
-        let shared = Rc::clone(shared);
-        let send = move || {
-            shared.borrow_mut().is_report_scheduled = false;
-            shared.borrow().send_report();
-        };
-        Timeout::new(REPORT_INTERVAL_MS, send).forget();
-    }
     match (response, current) {
         (Ok(row), _) => {
-            if let Some((index, row)) = current.zip(row) {
-                coordinator.rows[index] = row;
+            if let Some((index, row)) = current.zip(row)
+                && coordinator.finish_row(index, row)
+            {
+                coordinator.send_report();
             }
             if let Some(submission) = coordinator.list.get(coordinator.next) {
                 client.send(&Request::Check(submission.clone()));
@@ -157,11 +160,52 @@ fn on_checker_response(
         }
         (Err(_), Some(index)) => {
             let failed = LinkVerdict::Unchecked(Unchecked::Failed);
-            coordinator.rows[index] =
+            let row =
                 report::build_result_row(&coordinator.list[index], &failed, &coordinator.locale);
+            if coordinator.finish_row(index, row) {
+                coordinator.send_report();
+            }
             drop(coordinator);
             start_checker(shared);
         }
         (Err(error), None) => port::report_failure(&error.to_string()),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn start(embed: &str, list: String) -> Result<Coordinator, JobError> {
+        let task = Task { embed: embed.to_owned(), ..Task::default() };
+        Coordinator::new(Job { task, list, lang: Lang::En })
+    }
+
+    fn with_rows(count: usize) -> Coordinator {
+        start("goal=connected", "#run=AA\n".repeat(count)).expect("invalid job")
+    }
+
+    #[test]
+    fn invalid_job_starts_no_checker() {
+        assert!(matches!(start("stores=3", "#run=AA".into()), Err(JobError::Challenge(_))));
+        assert!(matches!(start("goal=connected", "Ada".into()), Err(JobError::List(_))));
+    }
+
+    #[test]
+    fn checkers_are_limited() {
+        let counts = [0, 3, 64].map(|cores| with_rows(20).checker_count(cores));
+        assert_eq!(counts, [1, 3, MAX_CHECKERS]);
+        assert_eq!(with_rows(2).checker_count(64), 2);
+    }
+
+    #[test]
+    fn reports_are_limited_and_end_with_the_last_row() {
+        for count in [1, 21, 3_001] {
+            let mut coordinator = with_rows(count);
+            let reported: Vec<usize> =
+                (0..count).filter(|index| coordinator.finish_row(*index, Row::default())).collect();
+            assert!(reported.len() <= MAX_REPORTS, "{reported:?}");
+            assert_eq!(reported.last(), Some(&(count - 1)));
+        }
     }
 }

@@ -2,6 +2,7 @@
 //! so they do not depend on the checker's own host.
 
 mod challenges;
+mod guards;
 mod random_moves;
 mod sheets;
 mod upgrades;
@@ -14,8 +15,8 @@ use i18n::Lang;
 use mutants::RULE_REGISTRIES;
 use scenario::{Changes, Line, Run, Scenario};
 use submissions::{
-    Ending, LinkVerdict, Played, PreparedChallenge, Refusal, Submission, TaskError, Unchecked,
-    parse_submission_list, report,
+    Ending, LinkVerdict, ListError, Played, PreparedChallenge, Refusal, Submission, TaskError,
+    Unchecked, parse_submission_list, report,
 };
 use teach_types::{
     link::encode_fragment,
@@ -43,6 +44,11 @@ fn task_from_file(file: &str, goal: &str) -> Task {
 
 fn task_from_embed(attributes: &str) -> Task {
     Task { embed: attributes.to_owned(), ..Task::default() }
+}
+
+#[track_caller]
+fn parse_list(list: &str) -> Vec<Submission> {
+    parse_submission_list(list).unwrap_or_else(|error| panic!("{error:?}: {list}"))
 }
 
 fn execute_lines(run: &mut Run, lines: &[&str]) {
@@ -401,7 +407,7 @@ fn link_of_other_release_says_which() {
     for (version, release) in [(6, OtherRelease::Older), (200, OtherRelease::Newer)] {
         let mut bytes = recording.encode();
         bytes[4] = version;
-        let submission = &parse_submission_list(&encode_fragment(&bytes))[0];
+        let submission = &parse_list(&encode_fragment(&bytes))[0];
         assert_eq!(challenge.check(submission, &|| false), unchecked(release));
     }
     // The hash counts, and not the version.
@@ -434,6 +440,12 @@ fn invalid_challenge_reports_cause() {
         (task_from_file("\nbefore = [\"crush S1\"]", "connected"), "line 2"),
         (task_from_file("before = [\"down(S1) within 1 s\"]", "connected"), "line 1"),
         (task_from_file(lesson, "connected"), "lesson"),
+        (task_from_embed("goal=connected lesson=majority-quorum"), "lesson links"),
+        (task_from_embed("goal=connected region=first"), "first"),
+        (task_from_embed("goal=connected link=https://a.b/"), "is invalid"),
+        (task_from_embed("goal=connected latency_ms_min=900 latency_ms_max=1"), "latency"),
+        (task_from_file("\0#", "connected"), "not UTF-8"),
+        (task_from_file("before = ['restart S1']", "connected"), "failed to start"),
     ] {
         let error = PreparedChallenge::open(&task).expect_err(expected).to_string();
         assert!(error.contains(expected), "{error}");
@@ -454,7 +466,7 @@ fn table_keeps_order_marks_duplicates_and_escapes_formulas() {
     let locale = report::load_locale(Lang::En);
     let row =
         |one: &Submission| report::build_result_row(one, &challenge.check(one, &|| false), &locale);
-    let rows = parse_submission_list(&list).iter().map(row).collect();
+    let rows = parse_list(&list).iter().map(row).collect();
     let Report { summary, rows, table, .. } = report::build_report(&challenge, rows, &locale);
     assert_eq!(summary, "2 of 5 reached the goal, 1 not checked");
     assert_eq!((rows[1].status, &rows[5].run), (Status::NoLink, &None));

@@ -1,6 +1,10 @@
 //! Lists as course systems export them, and as people type them.
 
-use teach_types::{assignment::Assignment, link::encode_fragment};
+use teach_types::{
+    assignment::Assignment,
+    link::encode_fragment,
+    submissions::{MAX_LIST_BYTES, MAX_LIST_ROWS},
+};
 
 use super::*;
 
@@ -10,7 +14,7 @@ fn assert_rows(list: &str, expected: &[(&str, bool)]) {
     let fragment = encode_fragment(b"a recorded run");
     let list = list.replace("LINK", &format!("https://a.b/?x=1{fragment}&store=1"));
     for line_end in ["\n", "\r\n", "\r"] {
-        let rows = parse_submission_list(&list.replace('\n', line_end));
+        let rows = parse_list(&list.replace('\n', line_end));
         assert!(rows.iter().all(|row| row.runs.is_empty() || row.runs == [&*fragment]), "{rows:?}");
         let found: Vec<_> = rows.iter().map(|row| (&*row.name, !row.runs.is_empty())).collect();
         assert_eq!(found, expected);
@@ -59,7 +63,7 @@ fn stray_quotes_and_mentions_do_not_shift_rows() {
     assert_rows(list, &[("A link has #run= in it", false), ("https://c.d/cy（王）", true)]);
 
     let link = encode_fragment(b"a recorded run");
-    let rows = parse_submission_list(&format!("{link}:Zoe Moller\n{link}Dee Fox"));
+    let rows = parse_list(&format!("{link}:Zoe Moller\n{link}Dee Fox"));
     assert_eq!([&*rows[0].name, &*rows[1].name], ["Zoe Moller", "Dee Fox"]);
 }
 
@@ -79,8 +83,55 @@ fn cell_never_starts_a_formula() {
 
 #[test]
 fn quoted_line_break_cannot_add_a_row() {
-    let rows = parse_submission_list("Eve,\"#run=EE\nAda,#run=FF\"");
+    let rows = parse_list("1,Eve,\"#run=EE\nAda,#run=FF\"");
     assert_eq!((rows.len(), rows[0].runs.len()), (1, 2));
+}
+
+#[test]
+fn stray_quotes_that_pair_up_name_their_row() {
+    for rows in [
+        "Zoë\t\"\tLINK\nBen\t\"\tLINK",
+        "Zoë,\"\nBen,\",LINK",
+        "Zoë,LINK,\"\nBen,LINK,x\nCy,,\"",
+        "\";LINK\n\";LINK",
+        "Zoë,LINK,\"\n\",Ben,LINK",
+        "Zoë\t\"late\t\nBen\t13\"\tLINK",
+        "\"Max,LINK\nBen,LINK,13\"",
+        "\"Max LINK\nBen LINK 13\"",
+    ] {
+        let list = format!("\n{rows}\nDee LINK").replace("LINK", &encode_fragment(b"a run"));
+        assert_eq!(parse_submission_list(&list), Err(ListError::AmbiguousQuote(2)), "{rows}");
+    }
+    assert_rows("Zoë\t\"\tLINK\nBen\tx\tLINK", &[("Zoë, \"", true), ("Ben, x", true)]);
+}
+
+#[test]
+fn answers_with_several_lines_are_one_row() {
+    for answer in ["\nLINK\n", "Hi,\nmine, at last, is LINK", "LINK\nLINK", "LINK\n\nThanks,\nBen"]
+    {
+        for row in ["Ben,\"ANSWER\"", "1,Ben,\"ANSWER\",late", "Ben\t\"ANSWER\"\tlate"] {
+            let list = row.replace("ANSWER", answer).replace("LINK", &encode_fragment(b"a run"));
+            assert_eq!(parse_list(&list).len(), 1, "{list}");
+        }
+    }
+}
+
+#[test]
+fn semicolon_in_a_proofpoint_link_separates_no_cells() {
+    let link = format!("https://f.example/v3/__https://a.b/{}__", encode_fragment(b"a run"));
+    let link = link.replace('#', "*");
+    let rows = parse_list(&format!("Zoë,{link};Iw!!AB!x-y$,late\nBen;{link};Iw!!AB$;1\n{link};Cy"));
+    let names: Vec<_> = rows.iter().map(|row| &*row.name).collect();
+    assert_eq!(names, ["Zoë, late", "Ben, 1", "Cy"]);
+}
+
+#[test]
+fn list_has_limits() {
+    let rows = |count| parse_submission_list(&"#run=AA\n".repeat(count)).map(|list| list.len());
+    assert_eq!(rows(MAX_LIST_ROWS), Ok(MAX_LIST_ROWS));
+    assert_eq!(rows(MAX_LIST_ROWS + 1), Err(ListError::TooManyRows));
+    assert_eq!(parse_submission_list(&" ".repeat(MAX_LIST_BYTES + 1)), Err(ListError::TooLarge));
+    assert_eq!(parse_submission_list("Ada,-"), Err(ListError::NoLinks));
 }
 
 #[test]

@@ -6,8 +6,8 @@ use app_logic::features::notices::describe_not_text;
 use i18n::{Key, Locale, key, message};
 use protocol::{
     assignment::Assignment,
-    submissions::{self, Job, Task},
-    text_file,
+    submissions::{self, Job, MAX_LIST_BYTES, MAX_LIST_MEGABYTES, Task},
+    text_file::{self, NotText},
 };
 use ui::{Button, FileButton, Variant, field_value};
 use web_sys::{File, HtmlElement};
@@ -15,7 +15,7 @@ use yew::{platform::spawn_local, prelude::*};
 
 use crate::{
     hooks::{use_file_drop, use_translation},
-    platform::files,
+    platform::{clipboard::pasted_text, files},
 };
 
 #[derive(Clone, Default, PartialEq)]
@@ -31,7 +31,6 @@ struct Form {
 
 enum Edit {
     List(String),
-    AppendToList(String),
     Embed(String),
     Goal(String),
     Allow(String),
@@ -46,9 +45,6 @@ impl Reducible for Form {
         let mut form = Self { file_error: None, ..Rc::unwrap_or_clone(self) };
         match edit {
             Edit::List(text) => form.list = text,
-            Edit::AppendToList(text) if form.list.trim().is_empty() => form.list = text,
-            Edit::AppendToList(text) if form.list.ends_with('\n') => form.list += &text,
-            Edit::AppendToList(text) => form.list = format!("{}\n{text}", form.list),
             Edit::Embed(text) => {
                 form.challenge.take_if(|file| Assignment::parse(&text).replaces_file(&file.name));
                 form.embed = text;
@@ -62,8 +58,37 @@ impl Reducible for Form {
     }
 }
 
+/// Reads the files of one drop. Its lists replace the form's, so that a newer export of a sheet
+/// does not double its rows.
+async fn read_files(files: Vec<File>, t: &Locale) -> Vec<Edit> {
+    let (mut edits, mut errors) = (Vec::new(), Vec::new());
+    let mut list = None::<String>;
+    for file in files {
+        match (read_file(file, t).await, &mut list) {
+            (Edit::List(text), Some(list)) => {
+                if !list.ends_with('\n') {
+                    list.push('\n');
+                }
+                list.push_str(&text);
+            }
+            (Edit::List(text), None) => list = Some(text),
+            (error @ Edit::UnreadableFile(_), _) => errors.push(error),
+            (edit, _) => edits.push(edit),
+        }
+    }
+    // Any other edit clears the error.
+    edits.into_iter().chain(list.map(Edit::List)).chain(errors).collect()
+}
+
 /// Reads a challenge if the file has the extension of one, and a list of submissions otherwise.
 async fn read_file(file: File, t: &Locale) -> Edit {
+    let name = file.name();
+    let has_suffix = |suffix| name.to_lowercase().ends_with(suffix);
+    let is_recording = has_suffix(".raftrec");
+    let is_list = !(is_recording || has_suffix(".toml") || has_suffix(".toml.txt"));
+    if is_list && file.size() > MAX_LIST_BYTES as f64 {
+        return list_too_large(t);
+    }
     if files::is_too_large(&file) {
         let limit = files::MAX_MEGABYTES.to_string();
         return Edit::UnreadableFile(t.t(message!("notice-file-too-large", limit)));
@@ -72,16 +97,19 @@ async fn read_file(file: File, t: &Locale) -> Edit {
         Ok(bytes) => bytes,
         Err(error) => return Edit::UnreadableFile(port::Error::from(error).to_string()),
     };
-    let name = file.name();
-    let has_suffix = |suffix| name.to_lowercase().ends_with(suffix);
-    match text_file::decode(&bytes) {
-        _ if has_suffix(".raftrec") => Edit::Challenge(Some(submissions::File { name, bytes })),
-        Ok(_) if has_suffix(".toml") || has_suffix(".toml.txt") => {
-            Edit::Challenge(Some(submissions::File { name, bytes }))
-        }
-        Ok(text) => Edit::AppendToList(text),
-        Err(error) => Edit::UnreadableFile(t.translate(&describe_not_text(&name, error))),
-    }
+    let file = name.as_str();
+    let error = match text_file::decode(&bytes) {
+        Ok(text) if is_list => return Edit::List(text),
+        Err(NotText::Workbook) if is_list => message!("submissions-list-workbook", file),
+        Err(NotText::Encoding) if is_list => message!("submissions-list-encoding", file),
+        Err(error) if !is_recording => describe_not_text(file, error),
+        _ => return Edit::Challenge(Some(submissions::File { name, bytes })),
+    };
+    Edit::UnreadableFile(t.translate(&error))
+}
+
+fn list_too_large(t: &Locale) -> Edit {
+    Edit::UnreadableFile(t.t(message!("submissions-list-too-large", limit = MAX_LIST_MEGABYTES)))
 }
 
 #[derive(Properties, PartialEq)]
@@ -102,19 +130,29 @@ pub(super) fn SubmissionsForm(props: &SubmissionsFormProps) -> Html {
         let form = form.dispatcher();
         Callback::from(move |event: InputEvent| form.dispatch(make(field_value(&event))))
     };
-    let onfile = {
+    let onfiles = {
         let (form, t) = (form.dispatcher(), t.clone());
-        props.onfile.reform(move |file| {
+        props.onfile.reform(move |files| {
             let (form, t) = (form.clone(), t.clone());
-            spawn_local(async move { form.dispatch(read_file(file, &t).await) });
+            spawn_local(async move {
+                for edit in read_files(files, &t).await {
+                    form.dispatch(edit);
+                }
+            });
         })
     };
-    let ondrop = onfile.clone();
-    use_file_drop(Callback::from(move |files: Vec<File>| {
-        for file in files {
-            ondrop.emit(file);
-        }
-    }));
+    use_file_drop(onfiles.clone());
+    let onfile = onfiles.reform(|file| vec![file]);
+    // The text area would take many seconds to lay out such a list.
+    let onpaste = {
+        let (form, t) = (form.dispatcher(), t.clone());
+        Callback::from(move |event: Event| {
+            if pasted_text(&event).is_some_and(|text| text.len() > MAX_LIST_BYTES) {
+                event.prevent_default();
+                form.dispatch(list_too_large(&t));
+            }
+        })
+    };
     let onremove = {
         let form = form.dispatcher();
         Callback::from(move |_| form.dispatch(Edit::Challenge(None)))
@@ -144,7 +182,7 @@ pub(super) fn SubmissionsForm(props: &SubmissionsFormProps) -> Html {
                     <textarea id="list" class="field mono" data-testid="list" rows="7" wrap="off"
                         spellcheck="false" aria-describedby="list-help" value={form.list.clone()}
                         placeholder={t.t(key!("submissions-list-example"))}
-                        oninput={edit(Edit::List)} />
+                        oninput={edit(Edit::List)} {onpaste} />
                 </label>
                 <p id="list-help" class="submissions__help">
                     { t.t(key!("submissions-list-help")) }

@@ -4,11 +4,14 @@ use std::rc::Rc;
 
 use i18n::key;
 use protocol::submissions::{Report, Row, Status};
-use ui::{Button, Icon, Variant, browser};
+use ui::{Button, Icon, ShowMore, Variant, browser, use_list_limit};
 use web_sys::{HtmlElement, UrlSearchParams};
 use yew::{platform::spawn_local, prelude::*};
 
 use crate::hooks::use_translation;
+
+/// How many rows are shown besides the usual first page of a list, so that a class fits.
+const EXTRA_ROWS: usize = 450;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct ResultsProps {
@@ -22,6 +25,8 @@ pub(super) fn Results(props: &ResultsProps) -> Html {
     let t = use_translation();
     let report = &props.report;
     let is_done = !report.table.is_empty();
+    let limit = use_list_limit();
+    let shown = report.rows.iter().take(limit.get() + EXTRA_ROWS);
     let copied = use_state(|| None);
     let oncopy = {
         let (report, copied) = (Rc::clone(report), copied.setter());
@@ -67,13 +72,16 @@ pub(super) fn Results(props: &ResultsProps) -> Html {
                     <dt>{ t.t(key!("submissions-allow")) }</dt><dd
                         class="mono">{ &report.allow }</dd>
                 </dl>
-                <Button small=true icon="settings" test_id="change"
-                    onclick={props.onedit.reform(|_| ())}>
-                    { t.t(key!("submissions-change")) }
-                </Button>
-                <Button small=true icon="plus" test_id="add" onclick={props.onedit.reform(|_| ())}>
-                    { t.t(key!("submissions-add")) }
-                </Button>
+                <div class="submissions__row">
+                    <Button small=true icon="settings" test_id="change"
+                        onclick={props.onedit.reform(|_| ())}>
+                        { t.t(key!("submissions-change")) }
+                    </Button>
+                    <Button small=true icon="plus" test_id="add"
+                        onclick={props.onedit.reform(|_| ())}>
+                        { t.t(key!("submissions-add")) }
+                    </Button>
+                </div>
             </div>
             <table class="submissions__table">
                 <thead>
@@ -90,11 +98,12 @@ pub(super) fn Results(props: &ResultsProps) -> Html {
                     </tr>
                 </thead>
                 <tbody id="rows">
-                    for (number, row) in (1..).zip(&report.rows) {
+                    for (number, row) in (1..).zip(shown) {
                         <ResultRow {number} row={row.clone()} />
                     }
                 </tbody>
             </table>
+            <ShowMore {limit} total={report.rows.len().saturating_sub(EXTRA_ROWS)} />
         </section>
     }
 }
