@@ -173,7 +173,8 @@ impl<'a> Lookup<'a> {
         } else {
             MatchQuality::Match
         };
-        let has_path = catalog.course.paths().iter().any(|path| input.joined.contains(path));
+        let mut paths = catalog.course.paths().iter();
+        let has_path = paths.any(|path| input.may_contain(path) && input.joined.contains(path));
         let has_phrase = outcome == MatchQuality::Keywords && catalog.has_phrase(input);
         Self { catalog, outcome, found, sections, has_path, has_phrase }
     }

@@ -175,3 +175,34 @@ fn rejected_action_is_not_the_students_run() {
     };
     assert!(skipped.is_some() && expect_played(*verdict).actions.is_empty());
 }
+
+#[test]
+fn action_just_before_the_start_is_another_start() {
+    let file = CHALLENGE.replace("run 100.5 ms", "run 100.499 ms");
+    let recording = record_student_run(&file, &["put a = 1", "run 1 s"]);
+    assert_eq!(check_against_default_challenge(&recording), REFUSED_OTHER_START);
+
+    let file = "settings = { stores = 3 }\nbefore = ['run 0 ms']";
+    let mid_round = record_mid_round_disk_fill(file, 1);
+    assert_eq!(
+        check_recording(&task_from_file(file, "regions = 99"), &mid_round),
+        REFUSED_OTHER_START
+    );
+}
+
+#[test]
+fn details_name_an_injected_bug_and_no_paused_leader() {
+    let task = Task { allow: "bugs pause".to_owned(), ..task_from_file(CHALLENGE, "regions = 99") };
+    let lines = ["inject longer_log_wins into S2", "pause S1", "run 1 ms"];
+    let played = expect_played(check_recording(&task, &record_student_run(CHALLENGE, &lines)));
+    assert!(played.injects_bug && played.leaders.is_empty(), "{played:?}");
+}
+
+#[test]
+fn challenge_that_is_not_text_says_so() {
+    for bytes in [&b"PK\x03\x04\0"[..], b"\xcd\xf5\xd0\xa1"] {
+        let file = Some(File { name: "week5".to_owned(), bytes: bytes.into() });
+        let error = PreparedChallenge::open(&Task { file, ..Task::default() }).err();
+        assert!(matches!(error, Some(TaskError::NotText { .. })), "{error:?}");
+    }
+}

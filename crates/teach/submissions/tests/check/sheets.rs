@@ -59,6 +59,7 @@ fn typed_names_are_whole() {
 fn stray_quotes_and_mentions_do_not_shift_rows() {
     let list = "Zoë\tLINK\tI tried,\"this\nBen\tLINK\nCy\tLINK\t13\"";
     assert_rows(list, &[("Zoë, I tried,\"this", true), ("Ben", true), ("Cy, 13\"", true)]);
+    assert_rows("\"Max\" Lee,LINK", &[("\"Max\" Lee", true)]);
     let list = "sep=;\nA link has #run= in it\nhttps://c.d/cy（王）LINK";
     assert_rows(list, &[("A link has #run= in it", false), ("https://c.d/cy（王）", true)]);
 
@@ -73,10 +74,10 @@ fn cell_never_starts_a_formula() {
     let locale = report::load_locale(Lang::En);
     for start in ["=", "+", "-", "@", "\"", "＝", "＋", "－", "＠"] {
         for space in ["", " ", "\t", "\r\n"] {
-            let submission = Submission { name: format!("{space}{start}1"), runs: Vec::new() };
+            let submission = Submission { name: format!("{space}{start}1\t2"), runs: Vec::new() };
             let row = report::build_result_row(&submission, &LinkVerdict::NoLink, &locale);
             let table = report::build_report(&challenge, vec![row], &locale).table;
-            assert!(table.starts_with(&format!("'{start}1\t")), "{table}");
+            assert!(table.starts_with(&format!("'{start}1 2\t")), "{table}");
         }
     }
 }

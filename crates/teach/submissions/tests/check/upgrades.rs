@@ -64,6 +64,15 @@ fn first_action_waits_for_a_slower_setup() {
 }
 
 #[test]
+fn actions_keep_their_distance_after_a_slower_setup() {
+    let run = record_student_run(CHALLENGE, &["partition S1 | S2 S3", "run 200 ms", "heal"]);
+    let slower = CHALLENGE.replace("run 100.5 ms", "run 2 s");
+    let task = task_from_file(&slower, "for 100 ms: partition(S1 | S2 S3)");
+    let played = expect_played(check_recording(&task, &of_other_engine(run, 0)));
+    assert_eq!(played.ending, Ending::Reached);
+}
+
+#[test]
 fn repeated_loss_is_not_checked() {
     let (verdict, _) = expect_not_repeated(check_other_engine(CHALLENGE, &["run 1 s"]));
     assert!(matches!(expect_played(verdict).ending, Ending::Unmet(_)));
