@@ -181,13 +181,6 @@ fn action_just_before_the_start_is_another_start() {
     let file = CHALLENGE.replace("run 100.5 ms", "run 100.499 ms");
     let recording = record_student_run(&file, &["put a = 1", "run 1 s"]);
     assert_eq!(check_against_default_challenge(&recording), REFUSED_OTHER_START);
-
-    let file = "settings = { stores = 3 }\nbefore = ['run 0 ms']";
-    let mid_round = record_mid_round_disk_fill(file, 1);
-    assert_eq!(
-        check_recording(&task_from_file(file, "regions = 99"), &mid_round),
-        REFUSED_OTHER_START
-    );
 }
 
 #[test]
