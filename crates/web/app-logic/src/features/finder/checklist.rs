@@ -49,7 +49,7 @@ impl Finder {
     }
 
     fn checklist(&self) -> Checklist {
-        Checklist {
+        let checklist = Checklist {
             text: self.text.clone(),
             course: self.course,
             test: self.test.clone(),
@@ -57,6 +57,11 @@ impl Finder {
             symptom: self.symptom,
             cause: self.cause,
             ruled_out: self.ruled_out.clone(),
+        };
+        match self.error_lines_of_log() {
+            // They do not name the test, for which the causes are ordered.
+            Some(text) => Checklist { text, course: self.shown_course(), cause: None, ..checklist },
+            None => checklist,
         }
     }
 

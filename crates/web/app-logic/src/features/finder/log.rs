@@ -29,6 +29,16 @@ impl super::Finder {
         });
     }
 
+    /// What is saved of a log that is being searched. All of it would not fit.
+    pub(super) fn error_lines_of_log(&self) -> Option<String> {
+        if self.log.is_none() || !self.text.is_empty() {
+            return None;
+        }
+        let pasted = self.answer.as_ref()?.found.iter().filter(|found| found.is_pasted);
+        let lines = pasted.map(|found| found.line.iter().map(|piece| &*piece.text).collect());
+        Some(lines.collect::<Vec<String>>().join("\n\n"))
+    }
+
     /// What to look up: the content of the text area, or the log if there is none.
     pub(super) fn query_text(&self) -> String {
         match &self.log {
@@ -42,16 +52,37 @@ impl super::Finder {
 mod tests {
     use super::*;
     use crate::{
-        Effect, Model, commands::tests::open_page, features::finder::FinderMsg, fixtures::frame,
+        Effect, Model,
+        commands::tests::open_page,
+        features::finder::{Finder, FinderMsg},
+        fixtures::frame,
         testing::dispatch,
     };
 
+    fn ask(model: &mut Model, msg: FinderMsg) -> symptoms::Question {
+        let question = dispatch(model, msg).into_iter().find_map(|effect| match effect {
+            Effect::Finder(question) => Some(question),
+            _ => None,
+        });
+        question.expect("no question")
+    }
+
     /// The length of the text that the worker gets.
     fn sent_bytes(model: &mut Model, msg: FinderMsg) -> usize {
-        match &dispatch(model, msg)[..] {
-            [Effect::Finder(question)] => question.text.len(),
-            _ => panic!("expected one question"),
-        }
+        ask(model, msg).text.len()
+    }
+
+    #[test]
+    fn error_lines_of_a_long_log_survive_a_reload() {
+        let mut model = open_page(frame(1_000));
+        let log = "a\n".repeat(50_000) + "panic: request timeout";
+        let question = ask(&mut model, FinderMsg::Query(log));
+        let library = symptoms::Library::read().expect("valid data");
+        let mut finder = model.finder.clone();
+        finder.set_answer(library.answer(&question));
+        finder.has_changes = true;
+        let restored = Finder::restored(finder.take_changes().expect("nothing to save"));
+        assert_eq!(restored.text, "panic: request timeout");
     }
 
     #[test]
