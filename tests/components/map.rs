@@ -221,3 +221,20 @@ async fn buttons_switch_on_balancing_and_repair() {
     let settings = page.frame().settings;
     assert!(settings.balance_region && settings.repair);
 }
+
+#[wasm_bindgen_test]
+async fn client_row_shows_an_old_route_until_the_refusal() {
+    let (mut page, _) = mount_map().await;
+    let mark = format!("{} {}", by("map-client"), by("map-own-epoch"));
+    assert_eq!(page.text(&mark), "version 1");
+    assert_eq!(page.find_all(&by("map-own-epoch")).len(), 1, "the replicas agree");
+    assert!(!page.has_element(&by("map-records")), "the scheduler agrees");
+
+    page.put("pear", "3").await;
+    page.run_ms(1_000).await;
+    assert!(!page.has_element(&mark));
+    let request = page.text(&by("map-request"));
+    assert!(request.contains("EpochNotMatch") && request.contains("version 2"), "{request}");
+    page.click(&by("stage-mode-ring")).await;
+    assert!(page.text(&by("client-refusal")).ends_with(": EpochNotMatch"));
+}

@@ -34,6 +34,7 @@ gallery-snapshot = Snapshot
 gallery-compaction = Compaction
 gallery-replace-member = Membership change
 gallery-region-split = Region split
+gallery-stale-epoch = An outdated epoch
 gallery-outage = A real outage
 gallery-outage-report = Cloudflare’s report: “A Byzantine failure in the real world”
 gallery-cloudflare = Cloudflare, November 2020

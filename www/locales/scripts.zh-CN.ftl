@@ -34,6 +34,7 @@ gallery-snapshot = 快照
 gallery-compaction = 日志压缩
 gallery-replace-member = 成员变更
 gallery-region-split = Region 分裂
+gallery-stale-epoch = 过期的 epoch
 gallery-outage = 一次真实的故障
 gallery-outage-report = Cloudflare 的报告：“A Byzantine failure in the real world”
 gallery-cloudflare = Cloudflare，2020 年 11 月

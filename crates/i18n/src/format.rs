@@ -1,5 +1,7 @@
 //! Formats bytes and times in the same way for all languages.
 
+use crate::bidi::{char_offset, close_isolates, isolate};
+
 /// Maximum number of bytes of a key or value to display. Megabytes of text would freeze the page.
 pub const MAX_SHOWN_BYTES: usize = 512;
 
@@ -9,15 +11,16 @@ pub fn hex(bytes: &[u8]) -> String {
     bytes.iter().map(|byte| format!("{byte:02x}")).collect()
 }
 
-/// Formats bytes for display. Escapes anything but printable UTF-8 and truncates long values.
+/// Formats bytes for display. Escapes anything but printable UTF-8, truncates long values, and
+/// [isolates](isolate) the result.
 #[must_use]
 pub fn display_bytes(bytes: &[u8]) -> String {
     if bytes.len() <= MAX_SHOWN_BYTES {
-        return escape_unprintable(bytes);
+        return isolate(escape_unprintable(bytes));
     }
     let is_continuation = |at: &usize| bytes[*at] & 0b1100_0000 == 0b1000_0000;
     let end = (MAX_SHOWN_BYTES - 3..=MAX_SHOWN_BYTES).rfind(|at| !is_continuation(at));
-    escape_unprintable(&bytes[..end.unwrap_or(MAX_SHOWN_BYTES)]) + "…"
+    isolate(escape_unprintable(&bytes[..end.unwrap_or(MAX_SHOWN_BYTES)]) + "…")
 }
 
 /// Whether a character is invisible or changes the direction of text.
@@ -60,9 +63,9 @@ pub fn display_bounds(start: &[u8], end: &[u8]) -> (String, String) {
 /// Truncates `text` to `limit` characters, and appends an ellipsis if it was longer.
 #[must_use]
 pub fn truncate(text: &str, limit: usize) -> String {
-    match text.char_indices().nth(limit) {
+    match char_offset(text, limit) {
         None => text.to_owned(),
-        Some((end, _)) => format!("{}…", &text[..end]),
+        Some(end) => close_isolates(&format!("{}…", &text[..end])),
     }
 }
 

@@ -4,6 +4,7 @@
 //! the CLI formats it with the [`Locale`] of the user's [`Lang`], from the Fluent files.
 //! [`key!`] and [`message!`] check keys and variables against those files at compile time.
 
+pub mod bidi;
 pub mod format;
 mod key;
 mod lang;

@@ -44,7 +44,7 @@ impl Locale {
     fn from_resources(lang: Lang, resources: Vec<Arc<FluentResource>>) -> Self {
         let language_id = lang.tag().parse().expect("every language has a valid tag");
         let mut bundle = FluentBundle::new_concurrent(vec![language_id]);
-        // All our languages run left to right, and isolation marks would end up in copied text.
+        // Fluent would isolate every variable, and the marks would end up in copied text.
         bundle.set_use_isolating(false);
         bundle.set_formatter(Some(|value, _| format_grouped_number(value)));
         for resource in &resources {
@@ -136,7 +136,7 @@ impl Locale {
                 let options = FluentNumberOptions { use_grouping: false, ..Default::default() };
                 FluentNumber::new(number as f64, options).into()
             }
-            _ => self.format_arg(arg).into(),
+            _ => crate::bidi::isolate(self.format_arg(arg)).into(),
         }
     }
 }

@@ -84,11 +84,14 @@ impl Checker {
         observation: Observation<'_>,
     ) -> Result<(), Box<Violation>> {
         let region = match observation {
-            // These facts are very frequent, and not needed by any invariant.
+            // No invariant needs these facts, and some are very frequent.
             Observation::Fact(fact)
                 if matches!(
                     fact.body,
-                    FactBody::TimerReset { .. } | FactBody::RepairChecked { .. }
+                    FactBody::TimerReset { .. }
+                        | FactBody::RepairChecked { .. }
+                        | FactBody::Recorded(_)
+                        | FactBody::Dropped(_)
                 ) =>
             {
                 return Ok(());
@@ -361,8 +364,9 @@ mod tests {
 
     fn report_transfer_start_or_end(cluster: &mut TestCluster, end: Option<TransferEnd>) {
         let to = peer(2);
-        let fact =
-            end.map_or(RaftFact::TransferStarted { to }, |end| RaftFact::TransferEnded { to, end });
+        let started =
+            RaftFact::TransferStarted { to, reason: types::raft::TransferReason::Requested };
+        let fact = end.map_or(started, |end| RaftFact::TransferEnded { to, end });
         cluster.report_raft_fact(1, fact).expect("a transfer should pass");
     }
 

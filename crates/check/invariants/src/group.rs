@@ -315,6 +315,9 @@ impl Group {
             | FactBody::Ready(_)
             | FactBody::Data(_)
             | FactBody::RepairChecked { .. }
+            | FactBody::Recorded(_)
+            | FactBody::Refused { .. }
+            | FactBody::Dropped(_)
             | FactBody::AppliedWithoutEffect { .. }
             | FactBody::Crashed(_) => Ok(()),
         }
@@ -635,7 +638,7 @@ impl Group {
 
     fn on_transfer_fact(&mut self, store: StoreId, fact: &RaftFact) {
         match fact {
-            RaftFact::TransferStarted { to } => {
+            RaftFact::TransferStarted { to, .. } => {
                 self.reads.end_lease(store);
                 let transfer = Transfer {
                     from_term: self.replicas[&store].term,

@@ -103,7 +103,7 @@ fn summarize_raft_fact(fact: &RaftFact) -> Option<TraceEvent> {
         RaftFact::SnapshotSent { to, last } => TraceEvent::SnapshotMade(*to, *last),
         RaftFact::SnapshotRestored { last, .. } => TraceEvent::SnapshotRestored(*last),
         RaftFact::Compacted { to } => TraceEvent::Compacted(*to),
-        RaftFact::TransferStarted { to } => TraceEvent::TransferStarted(*to),
+        RaftFact::TransferStarted { to, .. } => TraceEvent::TransferStarted(*to),
         RaftFact::TransferEnded { to, .. } => TraceEvent::TransferEnded(*to),
         RaftFact::ReadAsked { from, id, .. } => TraceEvent::ReadAsked(*from, *id),
         RaftFact::ReadConfirmed { from, id, index, .. } => {

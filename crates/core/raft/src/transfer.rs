@@ -2,7 +2,7 @@
 
 use serde::Serialize;
 use types::id::PeerId;
-use types::raft::{MessageBody, RaftFact, TransferEnd};
+use types::raft::{MessageBody, RaftFact, TransferEnd, TransferReason};
 
 use crate::error::TransferError;
 use crate::peer::Peer;
@@ -35,14 +35,19 @@ impl Peer {
         if self.transfer.is_some_and(|transfer| transfer.to == to) {
             return Ok(());
         }
+        self.start_transfer(to, TransferReason::Requested);
+        Ok(())
+    }
+
+    /// `to` must be another voter.
+    fn start_transfer(&mut self, to: PeerId, reason: TransferReason) {
         self.end_transfer(TransferEnd::Canceled);
         self.transfer = Some(Transfer { to, is_timeout_now_sent: false });
         self.timer.reset();
-        self.report_fact(|_| RaftFact::TransferStarted { to });
+        self.report_fact(|_| RaftFact::TransferStarted { to, reason });
         let at = self.transferee_position(to);
         self.followers[at].request_append();
         self.maybe_send_timeout_now();
-        Ok(())
     }
 
     /// Transfers leadership if the leader's disk has stalled for an election timeout while a voter
@@ -69,8 +74,7 @@ impl Peer {
         let mut best: Vec<PeerId> =
             voters.filter(|voter| voter.matched() == newest).map(Progress::id).collect();
         best.sort();
-        // The transfer request cannot be rejected, because the chosen follower is a voter.
-        let _ = self.transfer_leader(best[attempts as usize % best.len()]);
+        self.start_transfer(best[attempts as usize % best.len()], TransferReason::DiskStalled);
     }
 
     /// Sends `TimeoutNow` once the transferee has caught up. The transferee may be elected before

@@ -22,7 +22,7 @@ use crate::{
     rng::Rng,
     rows::{self, LoadedRows, RegionRow},
     rules::{CORRECT, RuleRegistry, Rules},
-    scheduler::{Scheduler, clamp_options},
+    scheduler::{Scheduler, clamp_options, report_record},
 };
 
 impl Scheduler {
@@ -115,6 +115,9 @@ impl Scheduler {
             first.push(scheduler.bootstrap(&config.first_region));
         } else {
             scheduler.load_image(config, image)?;
+        }
+        for info in scheduler.cluster.map().iter() {
+            report_record(&info.region, output);
         }
         scheduler.finish_output(first, output);
         Ok(scheduler)

@@ -18,6 +18,7 @@ use types::{
     sorted::{SortedMap, SortedSet},
     store::{PeerMeta, Region, RegionEpoch},
     time::StoreTime,
+    view::{Fact, FactBody},
 };
 
 use crate::{
@@ -97,6 +98,13 @@ pub(crate) fn clamp_options(options: SchedulerOptions) -> SchedulerOptions {
         patrol_us: options.patrol_us.max(MIN_PATROL_INTERVAL_US),
         ..options
     }
+}
+
+/// Reports that the scheduler's record of a region is now `region`.
+pub(crate) fn report_record(region: &Region, output: &mut Output) {
+    let body = FactBody::Recorded(Box::new(region.clone()));
+    let cause = EventId::default();
+    output.facts.push(Fact { cause, waited_for: None, region: region.id, body });
 }
 
 impl Scheduler {
@@ -304,6 +312,9 @@ impl Scheduler {
             self.notify_if_removed(report.region.id, report.region.epoch, report.leader, output);
             return Err(Refused::StaleHeartbeat);
         };
+        if displaced.before.as_ref().is_none_or(|before| before.region != info.region) {
+            report_record(&info.region, output);
+        }
         self.track_resize(displaced.before.as_ref(), &info);
         if !displaced.before.is_some_and(|before| before.has_same_persisted_state(&info)) {
             self.changed_regions.insert(info.id());

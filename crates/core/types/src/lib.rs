@@ -28,6 +28,7 @@ pub mod link;
 pub mod merge;
 pub mod quorum;
 pub mod raft;
+pub mod refusal;
 pub mod release;
 pub mod replica_read;
 pub mod scheduler;

@@ -527,6 +527,8 @@ pub struct Reply {
 /// The reason why a request failed. Except for [`ReplyError::Undetermined`] and
 /// [`ReplyError::SessionAhead`], the request is guaranteed never to take effect.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize, thiserror::Error)]
+// Users see the variants' names, which are TinyKV's, and write them in scripts.
+#[derive(strum::IntoStaticStr, strum::VariantNames)]
 pub enum ReplyError {
     /// This store's peer does not lead the region.
     #[error("not the leader of {region}")]

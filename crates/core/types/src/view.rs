@@ -10,7 +10,8 @@ use crate::{
     event::EventId,
     id::{Incarnation, PeerId, RegionId, StoreId, WriteSeq},
     raft::{ConfState, Entry, HardState, LogIndex, LogPosition, MessageKind, RaftFact, Role, Term},
-    store::{ColumnFamily, Region, RequestId},
+    refusal::{Attempt, DroppedMessage},
+    store::{ColumnFamily, Command, Region, RequestId},
     time::StoreTime,
 };
 
@@ -115,6 +116,16 @@ pub enum FactBody {
         /// Whether the region needs another replica, and no store can take it.
         lacks_store: bool,
     },
+    /// The scheduler has recorded the region, in place of those that overlap it. The conductor
+    /// consumes these facts, too.
+    Recorded(Box<Region>),
+    /// The store's refusal has reached the page's client. The conductor reports this on the
+    /// store's behalf.
+    Refused {
+        attempt: Box<Attempt>,
+        command: Box<Command>,
+    },
+    Dropped(Box<DroppedMessage>),
 }
 
 /// The hash of one key-value pair. The hash of a region's data is the wrapping sum over its pairs.

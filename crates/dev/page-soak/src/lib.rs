@@ -12,6 +12,7 @@
 //! client history are checked throughout.
 
 mod checks;
+mod not_written;
 mod session;
 #[cfg(test)]
 mod tests;

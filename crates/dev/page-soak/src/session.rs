@@ -20,6 +20,8 @@ use types::{
     verdict::HistoryVerdict,
 };
 
+use crate::not_written::NotWritten;
+
 pub(super) struct Session {
     pub(super) conductor: FakeConductor,
     pub(super) page: Model,
@@ -33,6 +35,7 @@ pub(super) struct Session {
     /// An additional check that runs after each frame.
     pub(super) frame_check: fn(&Self) -> Result<()>,
     oracle: RequestOracle,
+    not_written: NotWritten,
     initial_settings: Settings,
     events_before_reload: u64,
     is_recorded: bool,
@@ -52,6 +55,7 @@ impl Session {
             leader_us: 0,
             frame_check: |_| Ok(()),
             oracle: RequestOracle::default(),
+            not_written: NotWritten::default(),
             initial_settings: settings,
             events_before_reload: 0,
             is_recorded,
@@ -107,6 +111,7 @@ impl Session {
         let verdict = &self.frame().checks.history.verdict;
         ensure!(*verdict == HistoryVerdict::Linearizable, "not linearizable: {verdict:?}");
         (self.frame_check)(self)?;
+        self.not_written.check(self.page.session.frame().expect("a frame was just sent"))?;
         for store in &self.frame().stores {
             if let ProcessStatus::Stopped(stop) = &store.status
                 && !(matches!(stop, Stop::CorruptRow { .. }) && self.has_corrupted(store.id))
@@ -263,7 +268,7 @@ impl Session {
         lines
     }
 
-    fn send_frame(&mut self) {
+    pub(super) fn send_frame(&mut self) {
         self.conductor.send_frame();
         self.deliver_outbox();
     }

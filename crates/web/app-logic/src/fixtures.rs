@@ -113,6 +113,9 @@ pub(crate) fn frame(now: u64) -> Frame {
         checks: types::verdict::Checks::default(),
         outages: Vec::new(),
         client_messages: Vec::new(),
+        client_routes: Vec::new(),
+        attempts: Vec::new(),
+        scheduler_records: Vec::new(),
         scheduler_commands: Vec::new(),
         incidents: Vec::new(),
     }
@@ -136,6 +139,7 @@ pub(crate) fn frame_with_data(keys: &[&'static str], rows: &[(u64, &[&'static st
             standing: Standing::Voter,
             applied: LogIndex::new(*applied),
             data: Some(DataSummary { keys, ..DataSummary::default() }),
+            own_region: None,
         });
     }
     frame.data = Some(table);

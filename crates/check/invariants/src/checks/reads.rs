@@ -274,8 +274,9 @@ mod tests {
         let outcome = cluster.report_role(2, Role::Leader, 2);
         assert_eq!(expect_violation(outcome), Invariant::ReadSafety);
         let to = peer(2);
+        let reason = types::raft::TransferReason::Requested;
         handed_over
-            .report_raft_fact(1, RaftFact::TransferStarted { to })
+            .report_raft_fact(1, RaftFact::TransferStarted { to, reason })
             .expect("a transfer should pass");
         handed_over.report_role(2, Role::Leader, 2).expect("the transfer released the lease");
     }

@@ -118,7 +118,8 @@ pub(super) fn fields(key: &RowKey, content: &Content) -> Vec<Field> {
                 number_field("region.id", region.id.get()),
                 text_field("region.start_key", escape_bytes(&region.start)),
                 text_field("region.end_key", escape_bytes(&region.end)),
-                text_field("region.region_epoch", region.epoch.to_string()),
+                number_field("region.region_epoch.conf_ver", region.epoch.conf_ver),
+                number_field("region.region_epoch.version", region.epoch.version),
                 text_field("region.peers", peers.join(", ")),
             ]
         }

@@ -99,6 +99,7 @@ impl Store {
             peer.raft.role() == Role::Leader && peer.region.epoch == epoch && !peer.is_blocked()
         };
         if !self.peers.get(&region).is_some_and(is_current) {
+            self.report_stale_command(region, epoch, output);
             self.count_rejected_input(Refused::StaleSchedulerMessage);
             return Ok(());
         }

@@ -9,6 +9,7 @@
 //! * [`mod@write`]: batches disk writes.
 
 mod admin;
+mod dropped;
 mod hibernate;
 mod lifecycle;
 mod merge;

@@ -15,7 +15,7 @@ use types::{
 
 use super::Store;
 use crate::{
-    peer::{can_create_peer, decode_proposal, is_keepalive},
+    peer::{Peer, can_create_peer, decode_proposal, is_keepalive},
     refused::Refused,
     rows::{PeerState, RegionState},
 };
@@ -35,6 +35,7 @@ impl Store {
             Ok(true) => self.dispatch_message(message, output),
             Ok(false) => Ok(()),
             Err(refused) => {
+                self.report_refused_message(message, refused, output);
                 self.count_rejected_input(refused);
                 Ok(())
             }
@@ -89,10 +90,7 @@ impl Store {
             }
             return Ok(false);
         }
-        let is_removed_sender = peer.is_initialized()
-            && message.epoch.is_stale(epoch)
-            && peer.region.peer_on(message.from.store).is_none();
-        if is_removed_sender {
+        if peer.is_removed_sender(message) {
             send_tombstone(message, epoch, peer.committed_position(), output);
             return Err(Refused::UnknownSender);
         }
@@ -260,6 +258,15 @@ impl Store {
             Some(RegionState { state: PeerState::Tombstone { vote_state, .. }, .. }) => *vote_state,
             _ => types::raft::HardState::default(),
         }
+    }
+}
+
+impl Peer {
+    /// Whether `message` is from a former member that has not learned of its removal.
+    pub(super) fn is_removed_sender(&self, message: &StoreMessage) -> bool {
+        self.is_initialized()
+            && message.epoch.is_stale(self.region.epoch)
+            && self.region.peer_on(message.from.store).is_none()
     }
 }
 

@@ -27,12 +27,14 @@ impl Store {
         let header = match self.check_snapshot(region, message) {
             Ok(header) => header,
             Err(refused) => {
+                self.report_unused_snapshot(region, from.store, message, output);
                 self.count_rejected_input(refused);
                 return Ok(());
             }
         };
         let peer = &self.peers[&region];
         if peer.raft.would_restore_snapshot(message) != Ok(true) {
+            self.report_unused_snapshot(region, from.store, message, output);
             return self.step_raft(region, from, message.clone(), output);
         }
         self.with_peer(region, output, |peer, ctx| {
@@ -95,6 +97,7 @@ impl Store {
                 Ok(())
             }
             Err(refused) => {
+                self.report_unused_snapshot(region, origin.from.store, &origin.message, output);
                 self.count_rejected_input(refused);
                 Ok(())
             }

@@ -125,6 +125,7 @@ pub enum RaftFact {
     /// The leader started a leadership transfer, and rejects proposals until it ends.
     TransferStarted {
         to: PeerId,
+        reason: TransferReason,
     },
     TransferEnded {
         to: PeerId,
@@ -178,6 +179,14 @@ pub enum ProgressKind {
     Replicate,
     /// The leader waits for the follower to install a snapshot.
     Snapshot,
+}
+
+/// Why a leadership transfer started.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum TransferReason {
+    Requested,
+    /// The leader's disk has not completed a write for an election timeout.
+    DiskStalled,
 }
 
 /// How a leadership transfer ended.

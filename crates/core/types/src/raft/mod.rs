@@ -15,7 +15,7 @@ mod message;
 pub use entries::Entries;
 pub use fact::{
     AppendRefusal, CommitEvidence, JointCount, ProgressKind, RaftFact, ReadEvidence, RoleReason,
-    TransferEnd, VoteVerdict,
+    TransferEnd, TransferReason, VoteVerdict,
 };
 pub use membership::{ConfChange, ConfState, SingleChange, Transition};
 pub use message::{AppendResult, Message, MessageBody, MessageKind, ReadId, Snapshot};

@@ -181,7 +181,10 @@ fn check_data_table(session: &Session, replicas: &[Replica]) -> Result<()> {
 /// [`soak::check_frame_data`] has compared the data of crashed stores with their disks.
 fn check_map(session: &Session) -> Result<()> {
     let grid = RegionGrid::new(session.frame(), CellDetail::Keys);
+    check_records(session, &grid)?;
     for row in &grid.rows {
+        let span: usize = row.cells.iter().map(|cell| cell.span).sum();
+        ensure!(span == grid.columns.len(), "wrong width: {row:?}");
         if row.status == ProcessStatus::Crashed {
             let is_idle = |role| {
                 matches!(role, ReplicaRole::OnDisk | ReplicaRole::Missing | ReplicaRole::Unsplit)
@@ -216,6 +219,30 @@ fn check_map(session: &Session) -> Result<()> {
             ensure!(keys == Some(peer.data_len), "{} has other keys than {cell:?}", row.store);
         }
     }
+    Ok(())
+}
+
+/// The rows of the client and the scheduler cover all columns, and the scheduler has a row exactly
+/// while its own records differ.
+fn check_records(session: &Session, grid: &RegionGrid) -> Result<()> {
+    let frame = session.frame();
+    for cells in grid.scheduler.iter().filter(|cells| !cells.is_empty()).chain([&grid.client]) {
+        let span: usize = cells.iter().map(|cell| cell.span).sum();
+        ensure!(span == grid.columns.len(), "wrong width: {cells:?}");
+    }
+    let server = session.conductor.sim.server(StoreId::SCHEDULER);
+    let (Some(ProcessStatus::Up), Some(scheduler)) =
+        (&frame.scheduler, server.and_then(|server| server.scheduler()))
+    else {
+        return Ok(());
+    };
+    let recorded: Vec<_> =
+        scheduler.cluster().map().iter_in_key_order().map(|info| &info.region).collect();
+    let shown: Vec<_> = match &frame.scheduler_records[..] {
+        [] => frame.regions.iter().map(|entry| &entry.region).collect(),
+        records => records.iter().collect(),
+    };
+    ensure!(shown == recorded, "the scheduler has {recorded:?}, not {shown:?}");
     Ok(())
 }
 

@@ -54,7 +54,9 @@ pub(super) fn describe_stage(page: &Page) -> String {
     // The client's box on the stage, which is all that an embed shows of the requests.
     let client = Scene::new(page).client.unwrap_or_default();
     if let Some((operation, status)) = client.operation.zip(client.status) {
-        text += &format!("    box     {operation}: {}\n", ENGLISH.translate(&status));
+        let refusal = client.refusal.map(|text| format!("{}, ", ENGLISH.translate(&text)));
+        let refusal = refusal.unwrap_or_default();
+        text += &format!("    box     {operation}: {refusal}{}\n", ENGLISH.translate(&status));
     }
     text
 }

@@ -318,3 +318,17 @@ fn hit_inside_a_cause_opens_its_fix() {
         assert_eq!(opened, Some(cause), "{query}");
     }
 }
+
+#[test]
+fn terms_of_the_log_lead_to_their_own_explanation() {
+    let mut browser = open_search();
+    for (query, id, explanation) in [
+        ("unstableEntries", "term-field-persisted", "Later entries are unstable"),
+        ("dummy entry", "term-field-truncated", "in a dummy entry"),
+    ] {
+        let hits = hits(&mut browser, Lang::En, query);
+        let hit = hits.iter().find(|hit| hit.id == id).expect(query);
+        assert!(format!("{} {}", hit.detail, hit.excerpt).contains(explanation), "{hit:?}");
+        assert!(hits.iter().all(|hit| hit.id != "term-entry-no-op"), "{query}");
+    }
+}

@@ -13,7 +13,7 @@ use app_logic::{
         inspector::ChangedRow,
         lessons::{FieldRow, RequestRow},
         logs::{LogRow, LogsView, Space},
-        map::{CellDetail, RegionGrid, StageMode},
+        map::{CellDetail, ClientRequest, RecordCell, RegionGrid, StageMode},
         stage::{Scene, Shape, StoreScene},
         steps::StepsView,
     },
@@ -108,12 +108,30 @@ fn map(page: &Page) -> Vec<String> {
         return Vec::new();
     };
     let grid = RegionGrid::new(frame, CellDetail::Keys);
-    let ranges = grid.columns.iter().map(|column| &column.range);
+    let headers = grid
+        .columns
+        .iter()
+        .map(|column| format!("{}, {}", ENGLISH.translate(&column.range), column.epoch));
+    let mut lines = vec![headers.collect::<Vec<_>>().join(" | "), records("client", &grid.client)];
+    lines.extend(ClientRequest::new(page).map(|request| {
+        format!("{}: {}", request.command, join(request.refusal.iter().chain([&request.status])))
+    }));
     let rows = grid.rows.iter().map(|row| {
         let cells = row.cells.iter().map(|cell| ENGLISH.translate(&cell.description(row.store)));
         cells.collect::<Vec<_>>().join(" | ")
     });
-    std::iter::once(join(ranges)).chain(rows).collect()
+    lines.extend(rows);
+    let scheduler = grid.scheduler.as_ref().filter(|cells| !cells.is_empty());
+    lines.extend(scheduler.map(|cells| records("scheduler", cells)));
+    lines
+}
+
+pub(super) fn records(party: &str, cells: &[RecordCell]) -> String {
+    let describe = |cell: &RecordCell| {
+        let epoch = cell.epoch.as_ref().map(|epoch| format!(", {epoch}!")).unwrap_or_default();
+        ENGLISH.format_arg(&cell.text) + &epoch
+    };
+    format!("{party}: {}", cells.iter().map(describe).collect::<Vec<_>>().join(" | "))
 }
 
 fn logs(page: &Page) -> Vec<String> {

@@ -17,6 +17,7 @@
 //!   sent*.
 //! * A scan reads regions sequentially, each at a different time, like a TiKV raw scan.
 
+mod attempts;
 mod rejection;
 mod replica_read;
 mod routes;
@@ -30,6 +31,7 @@ use serde::Serialize;
 use types::{
     event::EventId,
     id::{ClientId, OperationId, RegionId, StoreId},
+    refusal::AttemptReply,
     scheduler::{RouteReply, RouteRequest},
     settings::Settings,
     sorted::SortedMap,
@@ -38,6 +40,7 @@ use types::{
 };
 
 use self::{
+    attempts::Attempts,
     rejection::Rejection,
     routes::Routes,
     search::{LeaderSearch, has_replied_recently, suggests_key_moved},
@@ -104,6 +107,8 @@ pub(crate) struct Client {
     /// Whether operations are added to the history for checking. This does not affect the run.
     #[serde(skip)]
     is_recorded: bool,
+    #[serde(skip)]
+    pub(crate) attempts: Attempts,
 }
 
 #[derive(Debug, Clone, Serialize)]
@@ -352,6 +357,7 @@ impl Client {
         };
         operation.frame.asked = Some(store);
         operation.frame.sendings += 1;
+        self.attempts.on_request(id, store, &request);
         if self.is_recorded && operation.frame.sendings == 1 {
             ctx.history.push(HistoryEvent::Invoked {
                 client: self.id,
@@ -375,6 +381,7 @@ impl Client {
     /// Handles a reply from a store.
     pub(crate) fn on_reply(&mut self, from: StoreId, reply: Reply, ctx: &mut ClientContext<'_>) {
         self.last_reply_at.insert(from, ctx.now);
+        self.record_reply(from, &reply);
         let Some(id) = self.take_operation_for_request(reply.id) else {
             self.on_lookup_response(from, &reply, ctx);
             return;
@@ -433,6 +440,7 @@ impl Client {
         ctx: &mut ClientContext<'_>,
     ) {
         self.last_reply_at.remove(&store);
+        self.attempts.on_reply(request, AttemptReply::Unreachable);
         let Some(id) = self.take_operation_for_request(request) else {
             self.on_leader_reported(store, request, None, ctx);
             return;

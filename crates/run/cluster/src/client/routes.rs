@@ -72,6 +72,11 @@ impl Routes {
         routes
     }
 
+    /// The routes, in key order.
+    pub(crate) fn iter(&self) -> impl Iterator<Item = &Route> {
+        self.by_start.values()
+    }
+
     /// Returns the cached route of the region that contains `key`.
     pub(crate) fn find(&self, key: &Bytes) -> Option<&Route> {
         let up_to = (Bound::Unbounded, Bound::Included(key));

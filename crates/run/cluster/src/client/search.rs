@@ -169,7 +169,7 @@ impl Client {
     }
 
     /// Finds the operation that is waiting for the response to a lookup.
-    fn operation_for_lookup(&self, lookup: RequestId) -> Option<OperationId> {
+    pub(super) fn operation_for_lookup(&self, lookup: RequestId) -> Option<OperationId> {
         self.operations
             .iter()
             .find(|(_, operation)| operation.search.pending.contains(&lookup))

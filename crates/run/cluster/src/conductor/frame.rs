@@ -53,6 +53,7 @@ impl Conductor {
             latest_action: self.projection.action_report(region.id),
             region_events: self.projection.region_events(region.id),
             region,
+            scheduler_records: self.projection.scheduler_records(&regions),
             outages: regions.iter().filter_map(|shown| self.find_outage(shown.region.id)).collect(),
             regions,
             scheduler: self.scheduler_status(),
@@ -81,6 +82,8 @@ impl Conductor {
                 .deliveries
                 .in_region(self.projection.shown_region().unwrap_or(&self.region).id),
             client_messages: self.actors.client_messages(self.now).collect(),
+            client_routes: self.ui_client().cached_routes(),
+            attempts: self.ui_client().attempts.to_frame(),
             scheduler_commands: self.actors.scheduler_commands().cloned().collect(),
             incidents: self.all_incidents(),
         }

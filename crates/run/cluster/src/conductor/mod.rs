@@ -578,6 +578,9 @@ impl Conductor {
         }
         self.meter.sample_at(self.now).shed += self.history.shed - shed_before;
         if id == UI_CLIENT {
+            if let Some((store, fact)) = client.take_refusal(self.event) {
+                self.projection.list_fact(store, self.now, fact);
+            }
             self.track_client_messages();
         }
         Some(result)

@@ -99,6 +99,12 @@ impl Conductor {
         if let FactBody::RepairChecked { lacks_store } = fact.body {
             return self.projection.on_repair_report(fact.region, lacks_store);
         }
+        if let FactBody::Recorded(region) = fact.body {
+            return self.projection.on_scheduler_record(*region);
+        }
+        if let FactBody::Dropped(_) = fact.body {
+            return self.projection.list_fact(store, self.now, fact);
+        }
         self.review_fact(store, &fact);
         let is_local = |peer| self.projection.store_of(peer) == Some(store);
         let unanswered = &self.clients[&UI_CLIENT].unanswered;

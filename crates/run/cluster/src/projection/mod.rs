@@ -9,6 +9,7 @@ mod data;
 mod deliveries;
 mod owners;
 mod quorum;
+mod records;
 mod report;
 mod rows;
 mod waiting;
@@ -75,6 +76,8 @@ pub(crate) struct Projection {
     reports: report::Reports,
     /// The regions in which the scheduler works on a request.
     scheduler_regions: Vec<RegionId>,
+    /// The regions as the running scheduler has recorded them, in key order.
+    scheduler_records: Vec<Region>,
     /// The event at which the simulation pauses. `is_reached` records whether it has occurred.
     until: Option<Until>,
     is_reached: bool,
@@ -373,6 +376,11 @@ impl Projection {
     ) {
         let fact =
             Fact { cause, waited_for: None, region: self.shown, body: FactBody::Crashed(moment) };
+        self.list_fact(store, at, fact);
+    }
+
+    /// Adds a fact that changes no peer to the next frame.
+    pub(crate) fn list_fact(&mut self, store: StoreId, at: VirtualTime, fact: Fact) {
         self.evict_fact_if_full();
         self.facts.push_back(FactFrame { store, at, fact });
     }
@@ -629,12 +637,13 @@ fn drop_times_older_than_one_second(instants: &mut VecDeque<VirtualTime>, now: V
 }
 
 /// Whether a fact is rare enough to keep when the buffer overflows: it changes a role, a term, or
-/// the members or keys of a region.
+/// the members or keys of a region, or it refuses the user's own request.
 const fn is_rare_fact(body: &FactBody) -> bool {
     matches!(
         body,
         FactBody::Started { .. }
             | FactBody::Crashed(_)
+            | FactBody::Refused { .. }
             | FactBody::PeerRemoved { .. }
             | FactBody::RegionChanged { .. }
             | FactBody::Merged { .. }
@@ -734,6 +743,9 @@ impl PeerProjection {
             | FactBody::Ready(_)
             | FactBody::Data(_)
             | FactBody::RepairChecked { .. }
+            | FactBody::Recorded(_)
+            | FactBody::Refused { .. }
+            | FactBody::Dropped(_)
             | FactBody::AppliedWithoutEffect { .. }
             | FactBody::Crashed(_) => {}
             FactBody::TimerReset { started, deadline } => {

@@ -105,6 +105,7 @@ impl Projection {
 
     pub(super) fn on_scheduler_end(&mut self) {
         self.scheduler_regions.clear();
+        self.scheduler_records.clear();
         self.forget_repairs();
         for view in self.regions.values_mut() {
             view.reported = None;

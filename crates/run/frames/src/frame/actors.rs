@@ -3,8 +3,9 @@
 use serde::{Deserialize, Serialize};
 use types::{
     id::{OperationId, RegionId, StoreId},
+    refusal::Attempt,
     scheduler::OperatorStep,
-    store::{RegionEpoch, RequestId},
+    store::{Region, RegionEpoch, RequestId},
     time::VirtualTime,
 };
 
@@ -25,6 +26,14 @@ pub struct ClientMessage {
     pub is_reply: bool,
     pub sent: VirtualTime,
     pub due: VirtualTime,
+}
+
+/// A region as the UI client has cached it.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CachedRoute {
+    pub region: Region,
+    /// The store that the client takes for the leader.
+    pub leader: Option<StoreId>,
 }
 
 /// A command that the scheduler has sent to a store.
@@ -58,6 +67,11 @@ pub enum SchedulerCommandKind {
 }
 
 impl Frame {
+    /// The most recent requests for `operation`, oldest first.
+    pub fn attempts_of(&self, operation: OperationId) -> impl DoubleEndedIterator<Item = &Attempt> {
+        self.attempts.iter().filter(move |attempt| attempt.operation == operation)
+    }
+
     /// Whether `command` is on its way, or can still take effect and has not yet.
     #[must_use]
     pub fn is_outstanding(&self, command: &SchedulerCommand) -> bool {

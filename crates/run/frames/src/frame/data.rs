@@ -6,6 +6,7 @@ use types::{
     data::{DataKey, DataSummary, Excerpt},
     id::{RegionId, StoreId},
     raft::{LogIndex, Role},
+    store::{Region, RegionEpoch},
     time::VirtualTime,
 };
 
@@ -73,6 +74,9 @@ pub struct ReplicaFrame {
     /// `None` if the conductor does not track data. A replica that has not applied a
     /// split yet still has the keys of both regions.
     pub data: Option<DataSummary>,
+    /// The region as this store has applied it, if that differs from [`RegionFrame::region`].
+    /// Before the store has applied the split that creates the region, this is the parent.
+    pub own_region: Option<Box<Region>>,
 }
 
 /// A peer's place in the membership that the peer itself has applied.
@@ -108,6 +112,13 @@ impl RegionFrame {
     #[must_use]
     pub fn replica_on(&self, store: StoreId) -> Option<&ReplicaFrame> {
         self.replicas.iter().find(|replica| replica.store == store)
+    }
+
+    /// The epoch that `replica` has applied, or `None` if it has no data yet.
+    #[must_use]
+    pub fn epoch_of(&self, replica: &ReplicaFrame) -> Option<RegionEpoch> {
+        let region = replica.own_region.as_deref().unwrap_or(&self.region);
+        (replica.standing != Standing::Uninitialized).then_some(region.epoch)
     }
 
     /// Like [`RegionFrame::replica_on`], but `None` until the store has applied the region's split.

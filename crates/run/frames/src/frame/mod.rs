@@ -16,7 +16,7 @@ mod summary;
 use serde::{Deserialize, Serialize};
 
 pub use self::{
-    actors::{ClientMessage, SchedulerCommand, SchedulerCommandKind},
+    actors::{CachedRoute, ClientMessage, SchedulerCommand, SchedulerCommandKind},
     data::{
         DataRow, DataTable, MAX_REGIONS_WITH_PAIRS, MAX_TABLE_KEYS, Median, NeighborTable,
         ReplicaFrame, SnapshotFrame, Standing,
@@ -38,6 +38,7 @@ use types::{
     joint::JointVoters,
     link::LinkOverride,
     raft::{EntryBrief, LogIndex, LogPosition, MessageKind, Role, Term},
+    refusal::Attempt,
     replica_read::RequestCost,
     settings::Settings,
     store::{Command, CommandResult, Region, ReplyError},
@@ -118,6 +119,12 @@ pub struct Frame {
     pub outages: Vec<Outage>,
     /// The UI client's requests and replies that are in flight.
     pub client_messages: Vec<ClientMessage>,
+    /// The UI client's cached regions, in key order. They may have gaps.
+    pub client_routes: Vec<CachedRoute>,
+    /// The UI client's most recent requests since the last reload, oldest first.
+    pub attempts: Vec<Attempt>,
+    /// The running scheduler's records in key order, or none while they agree with `regions`.
+    pub scheduler_records: Vec<Region>,
     /// The scheduler's most recent commands, oldest first.
     pub scheduler_commands: Vec<SchedulerCommand>,
     /// The destructive actions and failed checks since the cluster was created, oldest first.

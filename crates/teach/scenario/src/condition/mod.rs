@@ -3,6 +3,7 @@
 //! A condition depends only on [`Frame`]s, including their virtual time, so native tests and the
 //! web UI evaluate it identically.
 
+mod outdated;
 mod parse;
 mod predicate;
 mod safety;

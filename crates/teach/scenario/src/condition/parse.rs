@@ -4,6 +4,7 @@ use types::verdict::Invariant;
 
 use super::{
     Condition, DEFAULT_TIMEOUT_MS,
+    outdated::{EpochOwner, Refusal},
     predicate::{ExpectedRead, Field, Predicate, StoreSet, sort_partition_groups},
 };
 use crate::parse::{
@@ -100,8 +101,9 @@ fn parse_comparison(name: &str, inner: &str, rest: &str) -> Result<Predicate, Pa
         "leaders" => Predicate::Leaders(right.bound()?),
         "regions" => Predicate::Regions(right.bound()?),
         "held" => Predicate::Held(right.bound()?),
-        "version" => Predicate::Version(parse_region(inner)?, right.bound()?),
-        "conf-ver" => Predicate::ConfVer(parse_region(inner)?, right.bound()?),
+        "version" => Predicate::Version(EpochOwner::parse(inner)?, right.bound()?),
+        "conf-ver" => Predicate::ConfVer(EpochOwner::parse(inner)?, right.bound()?),
+        "refused" => Predicate::Refused(Refusal::parse(inner, rest)?),
         "disks" => {
             let (index, term) =
                 inner.split_once('@').ok_or(ParseError::Expected("an entry such as 2@1"))?;

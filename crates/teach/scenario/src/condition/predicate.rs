@@ -14,7 +14,10 @@ use types::{
     verdict::{HistoryVerdict, Invariant},
 };
 
-use super::safety::SafetyRecord;
+use super::{
+    outdated::{EpochOwner, Refusal},
+    safety::SafetyRecord,
+};
 use crate::parse::{Bound, Comparison};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -59,9 +62,11 @@ pub(super) enum Predicate {
     /// Compares the number of regions with a bound.
     Regions(Bound),
     /// Compares the version of a region's epoch with a bound.
-    Version(RegionId, Bound),
+    Version(EpochOwner, Bound),
     /// Compares the configuration version of a region's epoch with a bound.
-    ConfVer(RegionId, Bound),
+    ConfVer(EpochOwner, Bound),
+    /// A store has refused the client's latest operation.
+    Refused(Refusal),
     /// A snapshot is in flight to this store.
     Fetches(StoreId),
     /// Entries are in flight on this link.
@@ -161,6 +166,8 @@ impl Predicate {
             Self::Match { leader, follower, .. } => vec![*leader, *follower],
             Self::Sends { from, to } => vec![*from, *to],
             Self::Number { store, .. } | Self::Fetches(store) | Self::Writes(store) => vec![*store],
+            Self::Version(owner, _) | Self::ConfVer(owner, _) => Vec::from_iter(owner.store()),
+            Self::Refused(refusal) => refusal.stores.clone(),
             Self::Leaders(_)
             | Self::SplitVote
             | Self::Write { .. }
@@ -169,8 +176,6 @@ impl Predicate {
             | Self::SameLogs
             | Self::Regions(_)
             | Self::Joint(_)
-            | Self::Version(..)
-            | Self::ConfVer(..)
             | Self::Held(_)
             | Self::LostEntry
             | Self::TwoLeaders
@@ -212,10 +217,13 @@ impl Predicate {
             Self::Joint(id) => find_region(frame, *id).is_some_and(|found| found.joint.is_some()),
             Self::Peers(stores) => stores.matches_stores(frame, |store| store.peer.is_some()),
             Self::Regions(bound) => bound.is_satisfied_by(frame.regions.len() as u64),
-            Self::Version(id, bound) => find_region(frame, *id)
-                .is_some_and(|found| bound.is_satisfied_by(found.region.epoch.version)),
-            Self::ConfVer(id, bound) => find_region(frame, *id)
-                .is_some_and(|found| bound.is_satisfied_by(found.region.epoch.conf_ver)),
+            Self::Version(owner, bound) => {
+                owner.epoch(frame).is_some_and(|epoch| bound.is_satisfied_by(epoch.version))
+            }
+            Self::ConfVer(owner, bound) => {
+                owner.epoch(frame).is_some_and(|epoch| bound.is_satisfied_by(epoch.conf_ver))
+            }
+            Self::Refused(refusal) => refusal.has_happened(frame),
             Self::Fetches(store) => {
                 frame.messages.iter().filter(|message| message.to == *store).any(|message| {
                     matches!(message.kind, MessageKind::Snapshot | MessageKind::Chunk)

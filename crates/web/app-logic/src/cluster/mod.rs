@@ -2,6 +2,7 @@
 
 pub mod count;
 pub(crate) mod disabled_reason;
+pub mod epoch;
 pub mod links;
 pub mod log;
 pub mod messages;

@@ -30,6 +30,27 @@ pub struct KeyPress {
     pub focus: Focus,
 }
 
+impl KeyPress {
+    /// The same press on a US keyboard, if it has typed a character that no shortcut uses, such as
+    /// a Cyrillic letter. `code` is the physical key, as in `KeyboardEvent.code`.
+    #[must_use]
+    pub fn on_us_layout(&self, code: &str, has_shift: bool) -> Option<Self> {
+        if self.key.is_ascii() {
+            return None;
+        }
+        let key = match (code.strip_prefix("Key"), code, has_shift) {
+            (Some(letter), _, true) => letter.to_owned(),
+            (Some(letter), _, false) => letter.to_ascii_lowercase(),
+            (None, "Comma", false) => ",".to_owned(),
+            (None, "Period", false) => ".".to_owned(),
+            (None, "BracketLeft", false) => "[".to_owned(),
+            (None, "BracketRight", false) => "]".to_owned(),
+            _ => return None,
+        };
+        Some(Self { key, ..self.clone() })
+    }
+}
+
 /// The kind of element that has the focus.
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum Focus {
@@ -317,6 +338,19 @@ mod tests {
         assert_eq!(msg_for_key(&make_key_press("5", Focus::Page), &model), five);
         assert_eq!(msg_for_key(&make_key_press("6", Focus::Page), &model), None);
         assert_eq!(msg_for_key(&make_key_press("0", Focus::Page), &model), None);
+    }
+
+    #[test]
+    fn shortcuts_work_on_a_russian_layout() {
+        let model = page_with_selected_store();
+        let msg = |press: KeyPress, code| msg_for_key(&press.on_us_layout(code, false)?, &model);
+        let present = Some(Msg::Presenter(PresenterMsg::Enter));
+        assert_eq!(msg(make_key_press("а", Focus::Page), "KeyF"), present);
+        assert_eq!(msg(make_key_press("а", Focus::Text), "KeyF"), None);
+        let search = KeyPress { modified: true, ..make_key_press("л", Focus::Text) };
+        assert_eq!(msg(search, "KeyK"), Some(Msg::Open(Overlay::Search)));
+        // Dvorak has its own place for each Latin letter.
+        assert_eq!(msg(make_key_press("u", Focus::Page), "KeyF"), None);
     }
 
     #[test]

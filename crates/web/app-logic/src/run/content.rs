@@ -75,8 +75,8 @@ impl Setup {
             }
             "scenario" => {
                 let choices = "election, split-vote, minority, longest-log, figure-7, figure-8, \
-                    joint, snapshot, region-split, batching, cloudflare, cloudflare-pre-vote, \
-                    NAME.toml";
+                    joint, snapshot, region-split, stale-epoch, batching, cloudflare, \
+                    cloudflare-pre-vote, NAME.toml";
                 let parse = |id: &str| BUILT_IN_SCENARIOS.contains(&id).then(|| id.to_owned());
                 self.parse(name, text, parse, choices).map(OtherRun::BuiltIn).map(NamedRun::Run)
             }

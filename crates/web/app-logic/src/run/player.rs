@@ -140,8 +140,8 @@ impl Session {
     }
 
     /// Whether the page shows the state just before a reload, and the cluster has not run since.
-    /// The present is not shown because the reload restarted every store, which leaves no leader
-    /// and no messages in flight.
+    /// The present is not shown because the reload restarted the running stores, which leaves no
+    /// leader and no messages in flight.
     pub fn shows_state_before_reload(&self) -> bool {
         let (Some(player), Some(live)) = (self.player(), &self.live.newest) else {
             return false;

@@ -6,7 +6,7 @@ use types::{
     id::PeerId,
     raft::{
         AppendRefusal, CommitEvidence, ConfState, EntryBrief, JointCount, LogIndex, ProgressKind,
-        RaftFact, ReadEvidence, Role, RoleReason, Term, TransferEnd, VoteVerdict,
+        RaftFact, ReadEvidence, Role, RoleReason, Term, TransferEnd, TransferReason, VoteVerdict,
     },
     store::{PeerMeta, Region},
     time::{ClockRate, US_PER_MS},
@@ -15,8 +15,8 @@ use types::{
 
 use crate::text::{
     Message,
-    format::{display_bounds, join_stores},
-    injected_bugs,
+    format::{display_bounds, format_epoch, join_stores},
+    injected_bugs, refusal,
 };
 
 /// The fact's variant name, for use in HTML attributes.
@@ -87,9 +87,14 @@ fn describe_body(body: &FactBody, peers: &[PeerMeta], tick_us: u64) -> Message {
         FactBody::TimerReset { .. } => message!("fact-timer-reset"),
         FactBody::TimerStopped => message!("fact-timer-stopped"),
         FactBody::RegionChanged { region, by, .. } => describe_region_change(region, *by),
-        FactBody::Ready(_) | FactBody::Data(_) | FactBody::RepairChecked { .. } => {
+        FactBody::Ready(_)
+        | FactBody::Data(_)
+        | FactBody::RepairChecked { .. }
+        | FactBody::Recorded(_) => {
             message!("fact-ready")
         }
+        FactBody::Refused { attempt, command } => refusal::describe_refusal(attempt, command),
+        FactBody::Dropped(dropped) => refusal::describe_dropped(dropped),
         FactBody::AppliedWithoutEffect { at } => {
             message!("fact-no-effect", index = at.index.to_string())
         }
@@ -125,7 +130,7 @@ fn describe_region_change(region: &Region, by: RegionChange) -> Message {
         region = region.id.to_string(),
         start,
         end,
-        epoch = region.epoch.to_string(),
+        epoch = format_epoch(region.epoch),
         stores = join_stores(&stores, ", ")
     )
 }
@@ -181,7 +186,7 @@ fn describe_raft_fact(fact: &RaftFact, peers: &[PeerMeta], tick_us: u64) -> Mess
         RaftFact::SnapshotSent { to, last } => about_at(key!("fact-snapshot-sent"), to, last.index),
         RaftFact::SnapshotRestored { last, .. } => at(key!("fact-snapshot-restored"), last.index),
         RaftFact::Compacted { to } => at(key!("fact-compacted"), to.index),
-        RaftFact::TransferStarted { to } => about(key!("fact-transfer-started"), to),
+        RaftFact::TransferStarted { to, reason } => about(transfer_start_key(*reason), to),
         RaftFact::TransferEnded { to, end } => about(transfer_end_key(*end), to),
         RaftFact::ReadAsked { from, commit, .. } => {
             about_at(key!("fact-read-asked"), from, *commit)
@@ -308,6 +313,13 @@ const fn progress_key(kind: ProgressKind) -> Key {
         ProgressKind::Probe => key!("fact-progressed-probe"),
         ProgressKind::Replicate => key!("fact-progressed"),
         ProgressKind::Snapshot => key!("fact-progressed-snapshot"),
+    }
+}
+
+const fn transfer_start_key(reason: TransferReason) -> Key {
+    match reason {
+        TransferReason::Requested => key!("fact-transfer-started"),
+        TransferReason::DiskStalled => key!("fact-transfer-disk-stalled"),
     }
 }
 
@@ -534,7 +546,8 @@ mod tests {
         ];
         let id = ReadId(1);
         let mut facts = vec![
-            RaftFact::TransferStarted { to: PEER },
+            RaftFact::TransferStarted { to: PEER, reason: TransferReason::Requested },
+            RaftFact::TransferStarted { to: PEER, reason: TransferReason::DiskStalled },
             RaftFact::ReadAsked { from: PEER, id, commit: INDEX },
         ];
         facts.extend(ends.map(|end| RaftFact::TransferEnded { to: PEER, end }));

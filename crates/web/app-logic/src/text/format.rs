@@ -1,12 +1,13 @@
 //! Formats bytes and numbers.
 
+use i18n::bidi::close_isolates;
 pub use i18n::{
     format::{MAX_SHOWN_BYTES, display_bounds, display_bytes, format_seconds, hex, truncate},
     group_digits,
 };
 use types::{
     id::StoreId,
-    store::{ColumnFamily, Region},
+    store::{ColumnFamily, Region, RegionEpoch},
 };
 
 /// Maximum number of characters of a text message that the UI displays.
@@ -47,7 +48,7 @@ pub fn elide_middle(text: &str, limit: usize) -> String {
     if chars.len() <= limit {
         return text.to_owned();
     }
-    let part = |chars: &[char]| chars.iter().collect::<String>();
+    let part = |chars: &[char]| close_isolates(&String::from_iter(chars));
     let begin = &chars[..limit / 2];
     let end = &chars[chars.len() - limit / 2..];
     format!("{} … {}", part(begin), part(end))
@@ -116,6 +117,23 @@ pub fn format_range(region: &Region) -> String {
 pub fn truncated_bounds(region: &Region) -> (String, String) {
     let (start, end) = display_bounds(&region.start, &region.end);
     (truncate(&start, 16), truncate(&end, 16))
+}
+
+/// Both parts of an epoch, under their names in TinyKV.
+#[must_use]
+pub fn format_epoch(epoch: RegionEpoch) -> String {
+    format!("version {} · conf_ver {}", epoch.version, epoch.conf_ver)
+}
+
+/// The parts of `own` that differ from `other`, if any.
+#[must_use]
+pub fn format_epoch_difference(own: RegionEpoch, other: RegionEpoch) -> Option<String> {
+    match (own.version == other.version, own.conf_ver == other.conf_ver) {
+        (true, true) => None,
+        (false, true) => Some(format!("version {}", own.version)),
+        (true, false) => Some(format!("conf_ver {}", own.conf_ver)),
+        (false, false) => Some(format_epoch(own)),
+    }
 }
 
 /// A directed link: sender and receiver.

@@ -8,6 +8,7 @@ pub(crate) mod admin;
 pub mod facts;
 pub mod format;
 pub mod injected_bugs;
+pub(crate) mod refusal;
 pub mod settings;
 pub mod variants;
 

@@ -25,7 +25,11 @@ pub fn use_shortcuts() {
             return;
         }
         let press = key_press(event, clicked.borrow().as_ref());
-        if let Some(msg) = shared.read(|model| shortcuts::msg_for_key(&press, model)) {
+        // Alt and AltGr type characters of their own, and Windows reports AltGr as Ctrl+Alt.
+        let fallback =
+            press.on_us_layout(&event.code(), event.shift_key()).filter(|_| !event.alt_key());
+        let find = |press| shared.read(|model| shortcuts::msg_for_key(&press, model));
+        if let Some(msg) = find(press).or_else(|| find(fallback?)) {
             event.prevent_default();
             dispatch.send(msg);
         }

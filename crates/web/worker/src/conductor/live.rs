@@ -338,7 +338,8 @@ impl Live {
 
     fn deliver_report(&mut self, store: StoreId, report: Report) {
         // Timer resets do not count as activity, because every heartbeat causes one.
-        let is_activity = |fact: &Fact| !matches!(fact.body, FactBody::TimerReset { .. });
+        let is_activity =
+            |fact: &Fact| !matches!(fact.body, FactBody::TimerReset { .. } | FactBody::Dropped(_));
         if matches!(&report, Report::Output(output) if output.facts.iter().any(is_activity)) {
             self.last_activity_at = self.conductor.now();
         }

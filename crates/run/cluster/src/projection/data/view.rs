@@ -37,21 +37,25 @@ impl Projection {
         pairs: usize,
     ) -> Option<ReplicaFrame> {
         let newest = self.newest_region(region)?;
-        if let Some(parent) = self.unsplit_parent(newest, store) {
+        if let Some((parent_region, parent)) = self.unsplit_parent(newest, store) {
             return Some(ReplicaFrame {
                 store,
                 role: store_data.is_running.then_some(Role::Follower),
                 standing: Standing::Unsplit,
                 applied: LogIndex::ZERO,
                 data: Some(parent.keys.within(&newest.start, &newest.end).summary(pairs)),
+                own_region: Some(Box::new(parent_region.clone())),
             });
         }
-
+        let if_different = |own: &Region| {
+            (own.epoch != newest.epoch && !own.peers.is_empty()).then(|| Box::new(own.clone()))
+        };
         let data = Some(store_data.replicas.get(&region)?.keys.summary(pairs));
         if !store_data.is_running {
-            let standing = store_data.disk.peers.get(&region)?.standing;
+            let saved = store_data.disk.peers.get(&region)?;
+            let (standing, own_region) = (saved.standing, if_different(&saved.region));
             let applied = store_data.disk.applied(region);
-            return Some(ReplicaFrame { store, role: None, standing, applied, data });
+            return Some(ReplicaFrame { store, role: None, standing, applied, data, own_region });
         }
         let peer = self.regions.get(&region)?.peers.get(&store)?;
         Some(ReplicaFrame {
@@ -60,12 +64,13 @@ impl Projection {
             standing: peer.standing(),
             applied: peer.frame.applied,
             data,
+            own_region: peer.region.as_ref().and_then(if_different),
         })
     }
 
     /// The replica in which the member `store` still keeps the keys of `region`, if it has not
     /// applied the split.
-    fn unsplit_parent(&self, region: &Region, store: StoreId) -> Option<&ReplicaData> {
+    fn unsplit_parent(&self, region: &Region, store: StoreId) -> Option<(&Region, &ReplicaData)> {
         region.peer_on(store)?;
         let data = self.data.stores.get(&store)?;
         let applied_region = |id: RegionId| {
@@ -80,11 +85,11 @@ impl Projection {
             return None;
         }
 
-        let is_parent =
-            |other: &Region| other.start < region.start && other.contains(&region.start);
-        let (_, parent) =
-            data.replicas.iter().find(|(id, _)| applied_region(**id).is_some_and(is_parent))?;
-        Some(parent)
+        data.replicas.iter().find_map(|(id, replica)| {
+            let other = applied_region(*id)?;
+            (other.start < region.start && other.contains(&region.start))
+                .then_some((other, replica))
+        })
     }
 
     /// The data of `region` and, while their keys fit, that of the nearest others in `regions`.
@@ -128,7 +133,8 @@ impl Projection {
             .iter()
             .filter_map(|frame| {
                 let own = self.data.stores.get(&frame.store)?.replicas.get(&region.id);
-                Some((frame, self.unsplit_parent(region, frame.store).or(own)?))
+                let parent = self.unsplit_parent(region, frame.store).map(|(_, data)| data);
+                Some((frame, parent.or(own)?))
             })
             .collect();
         replicas.sort_by_key(|(frame, _)| std::cmp::Reverse(frame.applied));

@@ -54,6 +54,7 @@ impl Narrator<'_> {
                 .unwrap_or_else(|| self.describe_status());
         };
         let mut caption = self.describe_report(report);
+        caption.details.splice(..0, report.describe_overtaken_request());
         if let Some(subject) = report.subject() {
             caption.offer = Some(Offer::Steps(subject));
         }
@@ -62,7 +63,8 @@ impl Narrator<'_> {
 
     /// Describes what has happened by itself, unless the user is waiting for a request or a leader.
     fn describe_news(&self, report: Option<Report<'_>>) -> Option<Caption> {
-        if report.is_some_and(Report::is_pending) {
+        if report.is_some_and(|report| report.is_pending() || report.overtaken_request().is_some())
+        {
             return None;
         }
         if self.leadership.leader().is_none() {
@@ -108,14 +110,29 @@ impl Narrator<'_> {
         report.describe_progress().details((!self.is_running).then(|| message!("caption-paused")))
     }
 
-    /// What became of a write that was in progress when a fault took its leader away.
+    /// What became of a write that was in progress when a fault took its leader away, or that has
+    /// waited for a fault to end.
     fn describe_interrupted_write(&self, report: Report<'_>) -> Option<Caption> {
         let write = Write::latest(self.frame)?;
-        if report.is_request() || write.operation.state.end().is_some_and(|end| end < report.at()) {
+        if report.is_request() {
             return None;
         }
-        report.describe_new_leader()?;
-        write.describe_outcome(self.leadership)
+        let has_waited = report.may_end_fault() && write.is_committed_since(report);
+        if !has_waited && write.operation.state.end().is_some_and(|end| end < report.at()) {
+            return None;
+        }
+        if report.describe_new_leader().is_some() {
+            return write.describe_outcome(self.leadership);
+        }
+        let mut caption = write.describe_outcome(self.leadership).filter(|_| has_waited)?;
+        let snapshot = snapshot::describe_transfer(self.frame)
+            .or_else(|| report.describe_installed_snapshot());
+        if let Some(mut snapshot) = snapshot {
+            snapshot.details.insert(snapshot.details.len().min(1), caption.title);
+            return Some(snapshot);
+        }
+        caption.details.insert(0, report.describe_title());
+        Some(caption)
     }
 
     /// Describes a merge or a joint configuration that is in progress.
@@ -186,6 +203,7 @@ impl Narrator<'_> {
         if let Some(title) = report.describe_new_leader() {
             let caption = Caption::new(title)
                 .details(other_leaders)
+                .details(self.describe_inherited_entries(leader))
                 .detail(report.describe_title())
                 .details(self.describe_waiting_write())
                 .details(report.describe_effects());
@@ -238,7 +256,16 @@ impl Narrator<'_> {
             .chain(self.describe_running(leader))
             .chain(has_fresh_log(leader).then(|| message!("caption-initial-log")));
         caption.details.splice(1..1, notes);
+        caption.details.splice(..0, self.describe_inherited_entries(leader));
         self.name_region(caption)
+    }
+
+    /// Without a no-op, a new leader leaves its predecessor's last entries unapplied, even those
+    /// that were acknowledged before all stores restarted.
+    fn describe_inherited_entries(&self, leader: &StoreFrame) -> Option<Message> {
+        let is_waiting = leader.commit < leader.last.index && leader.last.term < leader.term;
+        (is_waiting && !self.frame.settings.dialect().no_op_on_election)
+            .then(|| message!("caption-inherited-entries"))
     }
 
     /// Says that enough voters are running, if some are not.

@@ -68,7 +68,9 @@ fn is_worth_reporting(frame: &Frame, entry: &OverwrittenEntry) -> bool {
 
 fn name(summary: &EntrySummary) -> Arg {
     match summary {
-        EntrySummary::Put { key, value } => format!("{key} = {value}").into(),
+        EntrySummary::Put { key, value } => {
+            format!("{} = {}", labels::printable(key), labels::printable(value)).into()
+        }
         _ => labels::full(summary),
     }
 }

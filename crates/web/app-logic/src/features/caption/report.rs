@@ -2,7 +2,9 @@
 
 use frames::{
     ActionReport, BeforeAction, EFFECT_WINDOW_US, Frame, RegionEvent, RegionEventKind, RegionFrame,
-    StoreFrame, action::Action, steps::Subject,
+    StoreFrame,
+    action::{Action, AdminOperation},
+    steps::Subject,
 };
 use i18n::{Key, key, message};
 use types::{
@@ -72,6 +74,22 @@ impl<'a> Report<'a> {
     /// Whether the action is a request that takes time, as opposed to a fault or a setting.
     pub(super) const fn is_request(self) -> bool {
         self.is_admin() || self.latest.operation.is_some()
+    }
+
+    /// Whether a write that commits after the action may have waited for it.
+    pub(super) const fn may_end_fault(self) -> bool {
+        !matches!(
+            self.action(),
+            Action::Crash { .. } | Action::Pause { .. } | Action::Set { .. } | Action::AddStore
+        )
+    }
+
+    /// The request that was still in progress when the user sent an operation, and has ended.
+    pub(super) fn overtaken_request(self) -> Option<&'a AdminOperation> {
+        self.latest.operation?;
+        let request = self.frame.admin.iter().max_by_key(|request| request.updated_at)?;
+        let has_ended = !request.state.is_pending() && request.updated_at > self.at();
+        (has_ended && self.is_current()).then_some(request)
     }
 
     /// When the action completed or failed, or `None` while it is in progress.

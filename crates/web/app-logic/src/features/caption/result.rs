@@ -1,6 +1,6 @@
 //! The sentences that state what the latest action has changed.
 
-use frames::{Frame, ProcessStatus, RegionEventKind, action::Action};
+use frames::{AdminGoal, Frame, ProcessStatus, RegionEventKind, action::Action};
 use i18n::{format::display_bytes, key, message};
 use types::{
     data::DataKey,
@@ -19,7 +19,7 @@ use super::{
 use crate::{
     cluster::links::are_connected,
     features::regions::describe_range,
-    text::{Arg, Message, format::join_stores, variants::describe_action},
+    text::{Arg, Message, admin::describe_failure, format::join_stores, variants::describe_action},
 };
 
 impl Report<'_> {
@@ -56,6 +56,30 @@ impl Report<'_> {
 
     pub(super) fn describe_request(self) -> Caption {
         Caption::new(message!("caption-action", what = describe_action(self.action())))
+    }
+
+    /// The result of [`Report::overtaken_request`].
+    pub(super) fn describe_overtaken_request(self) -> Option<Message> {
+        let request = self.overtaken_request()?;
+        if request.state.error().is_some() {
+            return describe_failure(request).into_iter().next();
+        }
+        let region = request.region.as_deref();
+        Some(
+            match region
+                .and_then(|region| Some((region.id, AdminGoal::of(&request.action, region)?)))
+            {
+                Some((source, AdminGoal::MergedInto(target))) => {
+                    message!(
+                        "caption-merged",
+                        region = source.to_string(),
+                        target = target.to_string()
+                    )
+                }
+                Some((parent, AdminGoal::Split(_))) => describe_split(self.frame, parent)?.title,
+                _ => message!("caption-earlier-done", what = describe_action(&request.action)),
+            },
+        )
     }
 
     fn describe_restart(self, store: StoreId) -> Caption {

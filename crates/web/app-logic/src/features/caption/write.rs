@@ -10,6 +10,7 @@ use types::{
 use super::{
     Caption,
     leadership::{Leadership, Quorum, find_store, is_running},
+    report::Report,
     store_message,
 };
 use crate::text::{
@@ -40,6 +41,18 @@ impl<'a> Write<'a> {
 
     pub(super) fn is_open(self) -> bool {
         self.operation.state == OperationState::Open
+    }
+
+    /// Whether the write has committed only after the action of `report`.
+    pub(super) fn is_committed_since(self, report: Report<'_>) -> bool {
+        if let OperationState::Done { at, .. } = self.operation.state {
+            return at > report.at();
+        }
+        self.entry().is_some_and(|entry| {
+            entry.outcome == EntryOutcome::Committed
+                && entry.region == report.region_id()
+                && report.before().peers.iter().all(|peer| peer.commit < entry.at.index)
+        })
     }
 
     /// A sentence for a caption that is about something else.

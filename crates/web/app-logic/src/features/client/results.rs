@@ -3,7 +3,10 @@
 use bytes::Bytes;
 use frames::{Frame, OperationFrame, OperationState, steps::Subject};
 use i18n::{key, message};
-use types::{id::OperationId, store::CommandResult};
+use types::{
+    id::OperationId,
+    store::{Command, CommandResult},
+};
 
 use super::command_name;
 use crate::{
@@ -12,6 +15,7 @@ use crate::{
     text::{
         Arg, Message,
         format::{display_bytes, format_seconds, truncate},
+        refusal::{describe_attempt, summarize_refusal},
         variants,
     },
 };
@@ -31,6 +35,10 @@ pub struct OperationView {
     pub status: Arg,
     /// When and where the operation was sent, and what it cost.
     pub details: Vec<Arg>,
+    /// Each request with its reply, unless the first one has simply been executed or still waits.
+    pub attempts: Vec<Message>,
+    /// Whether the user has asked for data, and must see the result.
+    pub is_awaited: bool,
     pub subject: Subject,
 }
 
@@ -79,6 +87,10 @@ impl OperationView {
             outcome,
             status,
             details: details(page, operation),
+            attempts: attempts(frame, operation),
+            is_awaited: page.session.is_present()
+                && (!operation.command.is_write()
+                    || matches!(operation.command, Command::CompareAndSet { .. })),
             subject: frame.subject_of(operation),
         }
     }
@@ -87,6 +99,10 @@ impl OperationView {
 fn describe_wait(page: &Page, frame: &Frame, operation: &OperationFrame) -> Message {
     let key = operation.command.key();
     let frozen = frame.regions.iter().find(|entry| entry.is_frozen && entry.region.contains(key));
+    let refusal = frame.attempts_of(operation.id).next_back().and_then(summarize_refusal);
+    if let (None, Some(refusal)) = (frozen, refusal) {
+        return message!("result-refused", refusal);
+    }
     match (frozen, operation.asked) {
         (Some(entry), _) if operation.sendings > 1 => {
             message!("result-merging", region = entry.region.id.to_string())
@@ -152,6 +168,15 @@ fn format_pairs(pairs: &[(Bytes, Bytes)]) -> String {
     truncate(&pairs.join(", "), MAX_SCAN_CHARS)
 }
 
+fn attempts(frame: &Frame, operation: &OperationFrame) -> Vec<Message> {
+    let attempts = || frame.attempts_of(operation.id);
+    if attempts().count() > 1 || attempts().any(|attempt| attempt.refusal().is_some()) {
+        attempts().map(describe_attempt).collect()
+    } else {
+        Vec::new()
+    }
+}
+
 fn details(page: &Page, operation: &OperationFrame) -> Vec<Arg> {
     let submitted = format_seconds(operation.submitted.get());
     let mut details = vec![message!("result-started", seconds = submitted).into()];
@@ -171,7 +196,6 @@ mod tests {
     use types::{
         id::StoreId,
         raft::{LogIndex, LogPosition, Term},
-        store::Command,
         time::VirtualTime,
     };
 
@@ -212,6 +236,13 @@ mod tests {
         assert_eq!(status(&frame), "committed at index 2");
         frame.logged.push(logged);
         assert_eq!(status(&frame), "committed");
+    }
+
+    #[test]
+    fn empty_value_is_named() {
+        let result = CommandResult::Get { value: Some(Bytes::new()) };
+        let frame = frame_with_put(OperationState::Done { at: VirtualTime::ZERO, result }, 1);
+        assert_eq!(status(&frame), "an empty value");
     }
 
     #[test]

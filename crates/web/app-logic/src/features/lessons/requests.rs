@@ -1,6 +1,6 @@
 //! The client's latest requests, as a lesson shows them.
 
-use frames::{OperationFrame, OperationState};
+use frames::{Frame, OperationFrame, OperationState};
 use types::store::CommandResult;
 
 use crate::{
@@ -30,10 +30,13 @@ impl RequestRow {
             return Vec::new();
         };
         let first = frame.operations.len().saturating_sub(MAX_ROWS);
-        frame.operations[first..].iter().map(|operation| Self::new(page, operation)).collect()
+        frame.operations[first..]
+            .iter()
+            .map(|operation| Self::new(page, frame, operation))
+            .collect()
     }
 
-    fn new(page: &Page, operation: &OperationFrame) -> Self {
+    fn new(page: &Page, frame: &Frame, operation: &OperationFrame) -> Self {
         let detail = match &operation.state {
             OperationState::Failed { error, .. } => Some(describe_reply_error(error)),
             OperationState::Done { result: CommandResult::Get { .. }, .. } => {
@@ -44,7 +47,7 @@ impl RequestRow {
             }
             _ => None,
         };
-        let client = ClientScene::of_operation(operation);
+        let client = ClientScene::of_operation(frame, operation);
         Self {
             command: client.operation.unwrap_or_default(),
             status: client.status.into_iter().chain(detail).collect(),

@@ -20,14 +20,18 @@ pub(crate) fn short(summary: &EntrySummary) -> Arg {
     let word = |key| Message::new(key).into();
     match summary {
         EntrySummary::NoOp => "no-op".into(),
-        EntrySummary::Put { key, value } => printable(&format!("{key}={value}")),
-        EntrySummary::Delete { key } => printable(&format!("del {key}")),
-        EntrySummary::Append { key, value } => printable(&format!("{key}+={value}")),
-        EntrySummary::CompareAndSet { key, .. } => printable(&format!("cas {key}")),
-        EntrySummary::Get { key } => printable(&format!("get {key}")),
+        EntrySummary::Put { key, value } => {
+            format!("{}={}", printable(key), printable(value)).into()
+        }
+        EntrySummary::Delete { key } => format!("del {}", printable(key)).into(),
+        EntrySummary::Append { key, value } => {
+            format!("{}+={}", printable(key), printable(value)).into()
+        }
+        EntrySummary::CompareAndSet { key, .. } => format!("cas {}", printable(key)).into(),
+        EntrySummary::Get { key } => format!("get {}", printable(key)).into(),
         EntrySummary::Scan { .. } => "scan".into(),
         EntrySummary::Batch { .. } => "batch".into(),
-        EntrySummary::Split { key, .. } => message!("cell-split", key = key.as_str()).into(),
+        EntrySummary::Split { key, .. } => message!("cell-split", key = printable(key)).into(),
         EntrySummary::Compact { .. } => word(key!("cell-compact")),
         EntrySummary::AddVoter(store) => format!("+{store}").into(),
         EntrySummary::AddLearner(store) => format!("learner {store}").into(),
@@ -58,20 +62,22 @@ pub(super) const fn has_long_word(summary: &EntrySummary) -> bool {
 /// The whole command.
 pub(crate) fn full(summary: &EntrySummary) -> Arg {
     let message = match summary {
-        EntrySummary::Put { key, value } => return printable(&format!("put {key} = {value}")),
-        EntrySummary::Delete { key } => return printable(&format!("delete {key}")),
+        EntrySummary::Put { key, value } => {
+            return format!("put {} = {}", printable(key), printable(value)).into();
+        }
+        EntrySummary::Delete { key } => return format!("delete {}", printable(key)).into(),
         EntrySummary::Append { key, value } => {
-            return printable(&format!("append {key} += {value}"));
+            return format!("append {} += {}", printable(key), printable(value)).into();
         }
         EntrySummary::CompareAndSet { key, value } => {
-            return printable(&format!("compare-and-set {key} → {value}"));
+            return format!("compare-and-set {} → {}", printable(key), printable(value)).into();
         }
         EntrySummary::Get { .. } | EntrySummary::Scan { .. } | EntrySummary::Batch { .. } => {
             return short(summary);
         }
         EntrySummary::NoOp => message!("entry-no-op"),
         EntrySummary::Split { key, new_region } => {
-            message!("entry-split", key = key.as_str(), region = new_region.to_string())
+            message!("entry-split", key = printable(key), region = new_region.to_string())
         }
         EntrySummary::Compact { to } => message!("entry-compact", index = to.to_string()),
         EntrySummary::AddVoter(store) => {
@@ -99,6 +105,6 @@ pub(crate) fn full(summary: &EntrySummary) -> Arg {
 }
 
 /// Escapes the control characters of a binary key or value.
-fn printable(command: &str) -> Arg {
-    display_bytes(command.as_bytes()).into()
+pub(crate) fn printable(text: &str) -> String {
+    display_bytes(text.as_bytes())
 }

@@ -11,7 +11,8 @@ use types::{
 
 use super::{CellDetail, MapColumn};
 use crate::{
-    features::regions::RegionStatus,
+    cluster::epoch::differing_epoch,
+    features::regions::{RegionStatus, describe_range},
     text::{Arg, Message, data::display_summary, format::format_size},
 };
 
@@ -21,6 +22,8 @@ const MAX_CONTENTS_CHARS: usize = 48;
 #[derive(Debug, Clone, PartialEq)]
 pub struct MapCell {
     pub region: RegionId,
+    /// The number of columns that the cell covers. A replica that has missed a split has several.
+    pub span: usize,
     pub color: usize,
     pub detail: CellDetail,
     pub is_shown: bool,
@@ -34,6 +37,10 @@ pub struct MapCell {
 pub struct MapReplica {
     pub role: ReplicaRole,
     pub note: Option<CellNote>,
+    /// The parts of the replica's epoch that differ from the region's.
+    pub epoch: Option<String>,
+    /// The replica's region and range, if they are not those of the column.
+    pub range: Option<Message>,
     /// `None` if the data is unknown or the cell has no room for it, so that writes do not render
     /// small cells again.
     pub data: Option<DataSummary>,
@@ -48,7 +55,7 @@ pub enum ReplicaRole {
     Learner,
     /// A member whose store has not initialized the replica yet.
     Pending,
-    /// The store has the keys, but has not applied the split yet.
+    /// The store has the keys in the replica of a parent that has no column any more.
     Unsplit,
     /// The store is down, and its disk has the replica.
     OnDisk,
@@ -81,13 +88,17 @@ pub enum Transfer {
 }
 
 impl MapCell {
+    /// The cell that starts in the first of `columns`, which are those of `entries`.
     pub(super) fn new(
         frame: &Frame,
-        entry: &RegionFrame,
-        column: &MapColumn,
+        entries: &[RegionFrame],
+        columns: &[MapColumn],
         store: StoreId,
         is_alive: bool,
     ) -> Self {
+        let (entry, column) = (&entries[0], &columns[0]);
+        let columns = &columns[..span(entries, store)];
+        let detail = CellDetail::across(columns);
         let found = entry.replica_on(store);
         let is_member = entry.region.peer_on(store).is_some();
         let role = match found {
@@ -107,19 +118,30 @@ impl MapCell {
             Some(_) if is_asked_to_leave(frame, column.region, store) => Some(CellNote::Leaving),
             Some(Standing::Voter | Standing::Learner) => None,
         };
-        let data = match (found.and_then(|replica| replica.data.as_ref()), column.detail) {
+        let data = match (found.and_then(|replica| replica.data.as_ref()), detail) {
             (Some(data), CellDetail::Keys) => Some(data.clone()),
             (Some(data), CellDetail::Count) => Some(DataSummary { first: Vec::new(), ..*data }),
             _ => None,
         };
+        let own = found.and_then(|replica| replica.own_region.as_deref());
+        let range = own
+            .filter(|own| (&own.start, &own.end) != (&entry.region.start, &entry.region.end))
+            .map(|own| {
+                message!("map-range", name = own.id.to_string(), range = describe_range(own))
+            });
+        // Among a hundred regions, some replica is always a membership change behind.
+        let epoch = found
+            .filter(|_| detail > CellDetail::Bar || range.is_some())
+            .and_then(|replica| differing_epoch(entry, replica));
         Self {
             region: column.region,
+            span: columns.len(),
             color: column.color,
-            detail: column.detail,
-            is_shown: column.is_shown,
+            detail,
+            is_shown: columns.iter().any(|column| column.is_shown),
             has_quorum: column.status != RegionStatus::NoQuorum,
-            replica: role.map(|role| MapReplica { role, note, data }),
-            transfer: Transfer::at(frame, column.region, store),
+            replica: role.map(|role| MapReplica { role, note, epoch, range, data }),
+            transfer: columns.iter().find_map(|column| Transfer::at(frame, column.region, store)),
         }
     }
 
@@ -131,6 +153,8 @@ impl MapCell {
             Some(replica) => {
                 parts.push(replica.role.name().into());
                 parts.extend(replica.note.map(|note| note.name().into()));
+                parts.extend(replica.range.clone().map(Arg::from));
+                parts.extend(replica.epoch.clone().map(Arg::from));
                 parts.extend(replica.data.as_ref().map(describe_contents));
             }
             None => parts.push(message!("role-none").into()),
@@ -150,6 +174,18 @@ impl MapCell {
             details = Arg::join(key!("map-list"), parts)
         )
     }
+}
+
+/// How many of `entries`, from the first, lie in one replica of `store`.
+fn span(entries: &[RegionFrame], store: StoreId) -> usize {
+    let Some(own) = entries[0].replica_on(store).and_then(|replica| replica.own_region.as_ref())
+    else {
+        return 1;
+    };
+    let is_covered = |entry: &&RegionFrame| {
+        own.contains(&entry.region.start) && entry.created_replica_on(store).is_none()
+    };
+    1 + entries[1..].iter().take_while(is_covered).count()
 }
 
 /// The pairs, if the frame has at least half of them, and otherwise their number and size.

@@ -6,11 +6,11 @@ use frames::{Frame, ProcessStatus, RegionFrame, StoreFrame};
 use i18n::message;
 use types::id::{RegionId, StoreId};
 
-use super::{CellDetail, MapCell, ReplicaRole};
+use super::{CellDetail, MapCell, RecordCell, ReplicaRole};
 use crate::{
-    cluster::is_alive,
+    cluster::{epoch::region_epoch, is_alive},
     features::regions::{RegionStatus, describe_range, region_color},
-    text::Message,
+    text::{Message, format::format_epoch},
 };
 
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -19,12 +19,18 @@ pub struct RegionGrid {
     pub columns: Rc<[MapColumn]>,
     /// The stores, sorted by ID.
     pub rows: Vec<Rc<MapRow>>,
+    /// The client's cached routes.
+    pub client: Rc<[RecordCell]>,
+    /// The scheduler's records, or none while they agree. `None` without a scheduler.
+    pub scheduler: Option<Rc<[RecordCell]>>,
 }
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct MapColumn {
     pub region: RegionId,
     pub range: Message,
+    /// The `version`, and the `conf_ver` if some party has another one.
+    pub epoch: String,
     pub status: RegionStatus,
     pub color: usize,
     pub detail: CellDetail,
@@ -39,6 +45,7 @@ pub struct MapRow {
     /// During a partition, the index of the store's side.
     pub side: Option<usize>,
     pub has_blocked_links: bool,
+    /// In key order. Together, they cover all columns.
     pub cells: Vec<MapCell>,
 }
 
@@ -50,7 +57,10 @@ impl RegionGrid {
             frame.regions.iter().map(|entry| MapColumn::new(frame, entry, detail)).collect();
         let rows =
             frame.stores.iter().map(|store| Rc::new(MapRow::new(frame, store, &columns))).collect();
-        Self { columns, rows }
+        let client = RecordCell::of_client(frame, &columns).into();
+        let scheduler =
+            frame.scheduler.is_some().then(|| RecordCell::of_scheduler(frame, &columns).into());
+        Self { columns, rows, client, scheduler }
     }
 
     #[must_use]
@@ -85,6 +95,11 @@ impl MapColumn {
         Self {
             region,
             range: describe_range(&entry.region),
+            epoch: if is_shown || detail == CellDetail::Keys {
+                column_epoch(frame, entry)
+            } else {
+                String::new()
+            },
             status: RegionStatus::of(frame, entry),
             color: region_color(frame, region),
             detail: if is_shown { CellDetail::Keys } else { detail },
@@ -93,22 +108,39 @@ impl MapColumn {
     }
 }
 
+fn column_epoch(frame: &Frame, entry: &RegionFrame) -> String {
+    let epoch = region_epoch(entry);
+    let recorded = frame.scheduler_records.iter().filter(|record| record.id == entry.region.id);
+    let epochs: Vec<_> = entry
+        .replicas
+        .iter()
+        .filter_map(|replica| entry.epoch_of(replica))
+        .chain(recorded.map(|record| record.epoch))
+        .collect();
+    if epochs.iter().all(|other| other.conf_ver == epoch.conf_ver) {
+        format!("version {}", epoch.version)
+    } else {
+        format_epoch(epoch)
+    }
+}
+
 impl MapRow {
     fn new(frame: &Frame, store: &StoreFrame, columns: &[MapColumn]) -> Self {
         let id = store.id;
         let is_alive = is_alive(&store.status);
+        let (mut cells, mut next) = (Vec::new(), 0);
+        while next < columns.len() {
+            let cell = MapCell::new(frame, &frame.regions[next..], &columns[next..], id, is_alive);
+            next += cell.span;
+            cells.push(cell);
+        }
         Self {
             store: id,
             status: store.status.clone(),
             replicas: frame.regions.iter().filter_map(|entry| entry.created_replica_on(id)).count(),
             side: frame.cut.iter().position(|side| side.contains(&id)),
             has_blocked_links: frame.blocked.iter().any(|(from, _)| *from == id),
-            cells: frame
-                .regions
-                .iter()
-                .zip(columns)
-                .map(|(entry, column)| MapCell::new(frame, entry, column, id, is_alive))
-                .collect(),
+            cells,
         }
     }
 

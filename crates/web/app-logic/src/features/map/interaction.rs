@@ -28,7 +28,9 @@ impl RegionGrid {
     #[must_use]
     pub fn tab_stop(&self, cursor: Option<GridPosition>) -> GridPosition {
         match cursor {
-            Some(cursor) if self.row_of(cursor).and(self.column_of(cursor)).is_some() => cursor,
+            Some(cursor) if self.row_of(cursor).and(self.column_of(cursor)).is_some() => {
+                self.cell_start(cursor)
+            }
             _ => GridPosition { store: None, region: self.shown_region() },
         }
     }
@@ -39,21 +41,27 @@ impl RegionGrid {
         let (Some(row), Some(column)) = (self.row_of(from), self.column_of(from)) else {
             return from;
         };
+        let span = self.cell(from).map_or(1, |cell| cell.span);
         let (row, column) = match direction {
             Direction::Up => (row.saturating_sub(1), column),
             Direction::Down => ((row + 1).min(self.rows.len()), column),
             Direction::Earlier => (row, column.saturating_sub(1)),
-            Direction::Later => (row, (column + 1).min(self.columns.len())),
+            Direction::Later => (row, (column + span).min(self.columns.len())),
             Direction::First => (row, usize::from(row == 0)),
             Direction::Last => (row, self.columns.len()),
         };
         if row == 0 && column == 0 {
             return from;
         }
-        GridPosition {
+        self.cell_start(GridPosition {
             store: row.checked_sub(1).map(|row| self.rows[row].store),
             region: column.checked_sub(1).map(|column| self.columns[column].region),
-        }
+        })
+    }
+
+    /// A cell that covers several columns has the position of the first one.
+    fn cell_start(&self, at: GridPosition) -> GridPosition {
+        GridPosition { region: self.cell(at).map(|cell| cell.region).or(at.region), ..at }
     }
 
     /// What a click does. The first one selects, and the next one opens the menu of the selection.
@@ -111,7 +119,8 @@ impl RegionGrid {
     #[must_use]
     pub fn cell(&self, at: GridPosition) -> Option<&MapCell> {
         let row = self.rows.iter().find(|row| Some(row.store) == at.store)?;
-        row.cells.iter().find(|cell| Some(cell.region) == at.region)
+        let column = self.column_of(at)?.checked_sub(1)?;
+        row.cells.iter().flat_map(|cell| std::iter::repeat_n(cell, cell.span)).nth(column)
     }
 
     /// The headers are in row 0 and column 0.

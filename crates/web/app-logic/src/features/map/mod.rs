@@ -4,6 +4,8 @@ mod cell;
 mod controls;
 mod grid;
 mod interaction;
+mod records;
+mod request;
 mod sizes;
 #[cfg(test)]
 mod tests;
@@ -16,6 +18,8 @@ pub use self::{
     controls::{MapControls, ReplicaMove, SchedulerPolicy},
     grid::{MapColumn, MapRow, RegionGrid},
     interaction::GridPosition,
+    records::RecordCell,
+    request::ClientRequest,
     sizes::{CellDetail, ColumnSizes},
 };
 use crate::{Page, features::embed::Figure, run::options::Part};

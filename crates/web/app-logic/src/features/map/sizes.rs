@@ -1,5 +1,7 @@
 //! How wide the columns are, and how much a cell can show.
 
+use super::MapColumn;
+
 /// The widths in pixels from which a cell has room for each level of detail.
 const KEYS_WIDTH: f64 = 96.0;
 const COUNT_WIDTH: f64 = 52.0;
@@ -22,6 +24,28 @@ pub enum CellDetail {
     Count,
     /// The role's name, and the keys with their values.
     Keys,
+}
+
+impl CellDetail {
+    /// What one cell can show that covers all of `columns`.
+    pub(super) fn across(columns: &[MapColumn]) -> Self {
+        let min_width = |column: &MapColumn| match column.detail {
+            Self::Bar => BAR_WIDTH,
+            Self::Icon => ICON_WIDTH,
+            Self::Count => COUNT_WIDTH,
+            Self::Keys => KEYS_WIDTH,
+        };
+        Self::for_width(columns.iter().map(min_width).sum())
+    }
+
+    fn for_width(width: f64) -> Self {
+        match width {
+            KEYS_WIDTH.. => Self::Keys,
+            COUNT_WIDTH.. => Self::Count,
+            ICON_WIDTH.. => Self::Icon,
+            _ => Self::Bar,
+        }
+    }
 }
 
 /// Widths in pixels. They include the gaps between the cells.
@@ -54,11 +78,6 @@ impl ColumnSizes {
     /// What the cells outside the displayed region show.
     #[must_use]
     pub fn detail(&self) -> CellDetail {
-        match self.others {
-            KEYS_WIDTH.. => CellDetail::Keys,
-            COUNT_WIDTH.. => CellDetail::Count,
-            ICON_WIDTH.. => CellDetail::Icon,
-            _ => CellDetail::Bar,
-        }
+        CellDetail::for_width(self.others)
     }
 }

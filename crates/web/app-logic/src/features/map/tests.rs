@@ -38,6 +38,7 @@ fn frame_with_regions(members: &[&[u64]]) -> Frame {
         standing: Standing::Voter,
         applied: LogIndex::new(6),
         data: Some(DataSummary { keys: 9, bytes: 90, first: Vec::new() }),
+        own_region: None,
     };
     for (id, members) in (1..).zip(members) {
         let members = stores(members);

@@ -131,7 +131,7 @@ impl RegionSummary {
 
         let is_shown = region.id == frame.region.id;
         Self {
-            region: region.clone(),
+            region: Region { epoch: crate::cluster::epoch::region_epoch(entry), ..region.clone() },
             status,
             leader,
             learners: entry

@@ -4,11 +4,16 @@ use frames::{
     Frame, OperationFrame, OperationState, ProcessStatus, SchedulerCommand, SchedulerCommandKind,
 };
 use i18n::{key, message};
-use types::{id::StoreId, scheduler::OperatorStep, store::CommandResult};
+use types::{
+    id::{OperationId, StoreId},
+    scheduler::OperatorStep,
+    store::CommandResult,
+};
 
 use crate::{
+    Page,
     cluster::is_alive,
-    text::{Message, format::display_bytes, variants},
+    text::{Message, format::display_bytes, refusal::summarize_refusal, variants},
 };
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -28,15 +33,31 @@ pub enum Severity {
 
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct ClientScene {
+    pub id: Option<OperationId>,
     /// The oldest pending operation or else a recent one, such as `put x = 1`.
     pub operation: Option<String>,
     pub status: Option<Message>,
     pub severity: Severity,
-    /// The store whose reply the client is waiting for.
+    /// The operation's latest refusal, which stays after a retry has succeeded.
+    pub refusal: Option<Message>,
+    /// The store that the client has asked last.
     pub target: Option<StoreId>,
+    pub is_waiting: bool,
+    /// Whether a store has executed the operation after the refusal.
+    pub has_recovered: bool,
 }
 
 impl ClientScene {
+    /// Returns `None` if the stage has no client.
+    pub(crate) fn shown(page: &Page) -> Option<Self> {
+        let frame = page.session.frame()?;
+        if page.session.is_captioned_figure() {
+            Self::in_figure(frame)
+        } else {
+            Some(Self::new(frame))
+        }
+    }
+
     #[must_use]
     pub fn new(frame: &Frame) -> Self {
         let pending = frame.operations.iter().find(|one| one.state == OperationState::Open);
@@ -47,26 +68,38 @@ impl ClientScene {
         let Some(operation) = overtaking.or(pending).or_else(|| recent_operation(frame)) else {
             return Self::default();
         };
-        Self::of_operation(operation)
+        Self::of_operation(frame, operation)
     }
 
     /// A figure shows only its latest request, because older ones may be from its hidden setup.
-    pub(super) fn in_figure(frame: &Frame) -> Option<Self> {
+    fn in_figure(frame: &Frame) -> Option<Self> {
         match recent_operation(frame) {
-            Some(operation) => Some(Self::of_operation(operation)),
+            Some(operation) => Some(Self::of_operation(frame, operation)),
             None => frame.load.running.is_some().then(|| Self::new(frame)),
         }
     }
 
-    pub(crate) fn of_operation(operation: &OperationFrame) -> Self {
-        let is_pending = operation.state == OperationState::Open;
-        let (status, severity) = describe_operation(operation);
+    pub(crate) fn of_operation(frame: &Frame, operation: &OperationFrame) -> Self {
+        let is_waiting = operation.state == OperationState::Open;
+        let latest = frame.attempts_of(operation.id).next_back();
+        let refusal = frame.attempts_of(operation.id).rev().find_map(summarize_refusal);
+        let (status, severity) = match latest {
+            Some(attempt) if is_waiting && attempt.refusal().is_some() => {
+                (message!("operation-retrying"), Severity::Normal)
+            }
+            _ => describe_operation(operation),
+        };
 
         Self {
+            id: Some(operation.id),
             operation: Some(variants::command_text(&operation.command)),
             status: Some(status),
             severity,
-            target: if is_pending { operation.asked } else { None },
+            has_recovered: refusal.is_some()
+                && matches!(operation.state, OperationState::Done { .. }),
+            refusal,
+            target: latest.map(|attempt| attempt.store).or(operation.asked),
+            is_waiting,
         }
     }
 }

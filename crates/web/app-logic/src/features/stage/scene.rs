@@ -122,11 +122,6 @@ impl Scene {
         // Automatic speed slows down for every message, unless a workload keeps it at real time.
         let is_always_slow = frame.pace.is_auto && frame.load.running.is_none();
         let speed = if is_always_slow { 1 } else { page.session.speed() };
-        let client = if page.session.is_captioned_figure() {
-            ClientScene::in_figure(frame)
-        } else {
-            Some(ClientScene::new(frame))
-        };
         let is_pinned = page.overlay == Some(Overlay::SchedulerMenu);
         let target = page.session.target_frame().unwrap_or(frame);
         let mut traffic = Traffic {
@@ -145,7 +140,7 @@ impl Scene {
                 voters: voters.clone(),
                 count: page.cluster().joint_count(),
             }),
-            client,
+            client: ClientScene::shown(page),
             scheduler: SchedulerScene::new(
                 frame,
                 page.cluster().is_scheduler_isolated(),

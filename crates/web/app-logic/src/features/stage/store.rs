@@ -14,6 +14,7 @@ use super::actors::Severity;
 use crate::{
     cluster::{
         count::{Count, Counted},
+        epoch::differing_epoch,
         is_alive, store_state,
     },
     features::regions::region_color,
@@ -67,6 +68,8 @@ impl Note {
     pub(super) const BUG_ID: &str = "bug-mark";
     /// The ID of the note with a candidate's or a leader's count.
     pub const COUNT_ID: &str = "count";
+    /// The ID of the note about an epoch that differs from the region's.
+    pub const EPOCH_ID: &str = "own-epoch";
 
     pub(super) const fn plain(id: &'static str, text: Message) -> Self {
         Self { id, icon: None, severity: Severity::Normal, text }
@@ -116,6 +119,7 @@ impl StoreScene {
         let mut notes = fault_notes(store);
         if shape != Shape::Down {
             notes.extend(replica_notes(store));
+            notes.extend(epoch_note(store, frame));
         }
         if let Some(count) = &count {
             notes.insert(0, Note::plain(Note::COUNT_ID, describe_count(count)));
@@ -222,6 +226,12 @@ fn fault_notes(store: &StoreFrame) -> Vec<Note> {
         notes.push(Note::danger(Note::BUG_ID, "bolt", text));
     }
     notes
+}
+
+fn epoch_note(store: &StoreFrame, frame: &Frame) -> Option<Note> {
+    let entry = frame.regions.iter().find(|entry| entry.region.id == frame.region.id)?;
+    let epoch = differing_epoch(entry, entry.replica_on(store.id)?)?;
+    Some(Note::warning(Note::EPOCH_ID, "warn", message!("store-epoch", epoch)))
 }
 
 fn replica_notes(store: &StoreFrame) -> Vec<Note> {

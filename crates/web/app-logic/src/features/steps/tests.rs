@@ -149,6 +149,27 @@ fn only_a_stores_step_can_crash() {
 }
 
 #[test]
+fn stages_of_a_crash_are_in_the_order_of_time() {
+    use crate::features::request::{Request, Requests};
+
+    let mut page = open_steps();
+    send(&mut page, PlayerMsg::Next);
+    send(&mut page, StepsMsg::CrashHere);
+    let mut steps = put_steps().steps;
+    // The request ends while a store is still catching up.
+    let ending = Some(steps.remove(2));
+    let fate = frames::steps::EntryFate::Lost;
+    let branch = frames::steps::Branch { steps, fate, ending, recording: Vec::new() };
+    send(&mut page, StepsMsg::Branched(Box::new(branch)));
+    let mut requests = Requests::default();
+    page.steps.open.as_ref().expect("the steps are open").watch_branch(&mut requests);
+    let [Request::Open(_, crate::run::Source::Crash(stages))] = &requests.0[..] else {
+        panic!("the branch does not open");
+    };
+    assert!(stages.len() == 5 && stages.is_sorted_by_key(|stage| stage.at), "{stages:?}");
+}
+
+#[test]
 fn write_is_pending_while_its_transaction_is_in_progress() {
     let seq = WriteSeq::new(3);
     let batch = WriteBatch { seq, purpose: WritePurpose::Log, rows: Vec::new(), omitted: 0 };

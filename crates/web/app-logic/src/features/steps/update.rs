@@ -234,7 +234,7 @@ impl OpenSubject {
         }
     }
 
-    fn watch_branch(&self, requests: &mut Requests) {
+    pub(super) fn watch_branch(&self, requests: &mut Requests) {
         let Some(Crash { branch: Some(branch), .. }) = &self.crash else {
             return;
         };

@@ -8,9 +8,10 @@ use std::{
 use frames::{FactFrame, Frame, action::Action};
 use i18n::{Key, key};
 use types::{
-    id::{PeerId, RegionId, StoreId},
-    raft::{CommitEvidence, RaftFact, Role, VoteVerdict},
-    store::{PeerMeta, Region},
+    id::{OperationId, PeerId, RegionId, StoreId},
+    raft::{CommitEvidence, MessageKind, RaftFact, Role, VoteVerdict},
+    refusal::DropReason,
+    store::{PeerMeta, Region, ReplyError},
     time::VirtualTime,
     view::FactBody,
 };
@@ -71,10 +72,13 @@ pub enum Kind {
     Log,
     /// Store starts, membership changes and region changes.
     Members,
+    /// Refused requests and dropped messages.
+    Refusals,
 }
 
 impl Kind {
-    pub const ALL: [Self; 4] = [Self::User, Self::Elections, Self::Log, Self::Members];
+    pub const ALL: [Self; 5] =
+        [Self::User, Self::Elections, Self::Log, Self::Members, Self::Refusals];
 
     /// The identifier used in HTML attributes.
     #[must_use]
@@ -90,6 +94,7 @@ impl Kind {
             Self::Elections => key!("feed-kind-elections"),
             Self::Log => key!("feed-kind-log"),
             Self::Members => key!("feed-kind-members"),
+            Self::Refusals => key!("feed-kind-refusals"),
         }
     }
 }
@@ -128,6 +133,7 @@ impl Line {
         };
         match &fact.fact.body {
             FactBody::Proposed { .. } => Kind::Log,
+            FactBody::Refused { .. } | FactBody::Dropped(_) => Kind::Refusals,
             FactBody::Raft(fact) => match fact {
                 RaftFact::RoleChanged { .. }
                 | RaftFact::VoteDecided { .. }
@@ -148,12 +154,20 @@ enum GroupKey {
     Vote(PeerId, Discriminant<VoteVerdict>),
     Other(Discriminant<RaftFact>),
     Proposed,
+    Refused(OperationId, Option<Discriminant<ReplyError>>),
+    Dropped(StoreId, Option<MessageKind>, Discriminant<DropReason>),
 }
 
 /// The key for grouping similar facts, or `None` if `fact` always gets its own line.
 fn group_key(fact: &FactFrame) -> Option<(StoreId, RegionId, GroupKey)> {
     let key = match &fact.fact.body {
         FactBody::Proposed { .. } => GroupKey::Proposed,
+        FactBody::Refused { attempt, .. } => {
+            GroupKey::Refused(attempt.operation, attempt.refusal().map(discriminant))
+        }
+        FactBody::Dropped(dropped) => {
+            GroupKey::Dropped(dropped.from, dropped.kind, discriminant(&dropped.reason))
+        }
         FactBody::Raft(fact) => match fact {
             RaftFact::RoleChanged { role, leader, .. } if *role != Role::Leader => {
                 GroupKey::Role(*role, *leader)
@@ -191,7 +205,7 @@ pub enum What {
     Late(StoreId),
     /// The number of facts dropped because there were too many.
     Skipped(u64),
-    /// The page was reloaded, which restarted every store.
+    /// The page was reloaded, which restarted the running stores.
     Reloaded,
 }
 
@@ -367,9 +381,12 @@ fn is_listed(body: &FactBody) -> bool {
         | FactBody::PeerRemoved { .. }
         | FactBody::Merged { .. }
         | FactBody::RulesChanged { .. }
+        | FactBody::Refused { .. }
+        | FactBody::Dropped(_)
         | FactBody::Crashed(_) => true,
         FactBody::Data(_)
         | FactBody::RepairChecked { .. }
+        | FactBody::Recorded(_)
         | FactBody::Ready(_)
         | FactBody::AppliedWithoutEffect { .. } => false,
         FactBody::Raft(fact) => match fact {

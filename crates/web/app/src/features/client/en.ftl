@@ -45,6 +45,16 @@ operation-paused = time is paused
 operation-queued = waiting for the previous operation
 operation-asked = sent to { $store }
 operation-asked-often = sent { $times } times, last to { $store }
+operation-retrying = retrying
+attempts-label = Attempts
+attempt-reply = { $store }: { $reply }
+attempt-request = To { $store }, for { $region } at version { $version }: { $reply }
+attempt-lookup = Leader lookup at { $store }: { $reply }
+attempt-unanswered = no reply
+attempt-executed = executed
+attempt-unreachable = the store was not running
+attempt-error = { $name } ({ $reason })
+attempt-versions = the client had version { $cached }, and the store has { $region } at version { $version }
 operation-cost = { $how }, { $count ->
     [one] 1 Raft message
    *[other] { $count } Raft messages
@@ -58,7 +68,7 @@ served-by-stale-read = stale read
 
 reply-not-leader = not the leader; no leader is known
 reply-not-leader-hint = not the leader; try { $store }
-reply-epoch-not-match = the region was split or its membership changed
+reply-epoch-not-match = the region was split or merged
 reply-key-not-in-region = the key is not in { $region }
 reply-region-not-found = { $region } is not on this store
 reply-stale-command = not executed; another leader replaced the entry in term { $term }
@@ -79,6 +89,7 @@ client-options-active = Options under More apply to these commands.
 result-committed = committed at index { $index }
 result-committed-in = committed at index { $index } of { $region }
 result-waiting = waiting for { $store }
+result-refused = retrying after { $refusal }
 result-merging = retrying: { $region } is merging
 result-started = started at { $seconds } s
 workload-acknowledged = acknowledged operations

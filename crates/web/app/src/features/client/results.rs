@@ -10,13 +10,15 @@ use yew::prelude::*;
 
 use crate::{
     features::steps::StepsButton,
-    hooks::{use_selector, use_translation},
+    hooks::{use_reveal, use_selector, use_translation},
 };
 
 #[component]
 pub(super) fn Results() -> Html {
     let t = use_translation();
     let operations = use_selector(OperationView::list);
+    // Opening the tab must not scroll to an old result.
+    let known = *use_state(|| operations.first().map(|operation| operation.id));
     let Some(latest) = operations.first() else {
         return html! { <p class="muted">{ t.t(key!("operations-empty")) }</p> };
     };
@@ -27,7 +29,8 @@ pub(super) fn Results() -> Html {
             <Announcement text={result.unwrap_or_default()} />
             <ul class="results" aria-label={t.t(key!("operations-label"))}>
                 for operation in operations.iter() {
-                    <Operation key={operation.id.get()} operation={operation.clone()} />
+                    <Operation key={operation.id.get()} operation={operation.clone()}
+                        is_new={operation.id == latest.id && Some(latest.id) != known} />
                 }
             </ul>
         </ArrowKeyGroup>
@@ -37,11 +40,13 @@ pub(super) fn Results() -> Html {
 #[derive(Debug, Properties, PartialEq)]
 struct OperationProps {
     operation: OperationView,
+    is_new: bool,
 }
 
 #[component]
-fn Operation(OperationProps { operation }: &OperationProps) -> Html {
+fn Operation(OperationProps { operation, is_new }: &OperationProps) -> Html {
     let t = use_translation();
+    let node = use_reveal((*is_new && operation.is_awaited).then_some(operation.outcome));
     let is_expanded = use_state(|| false);
     let onclick = {
         let is_expanded = is_expanded.clone();
@@ -57,7 +62,8 @@ fn Operation(OperationProps { operation }: &OperationProps) -> Html {
     };
     let details: Vec<String> = operation.details.iter().map(|part| t.format_arg(part)).collect();
     html! {
-        <li data-testid="operation" data-kind={operation.kind} data-state={operation.state}>
+        <li ref={node} data-testid="operation" data-kind={operation.kind}
+            data-state={operation.state}>
             <button type="button" class="results__summary" data-testid="operation-details"
                 aria-expanded={is_expanded.to_string()} {onclick}>
                 <code class="mono">{ &operation.command }</code>
@@ -71,6 +77,13 @@ fn Operation(OperationProps { operation }: &OperationProps) -> Html {
                     { &status }
                 </span>
             </button>
+            if *is_expanded && !operation.attempts.is_empty() {
+                <ul class="results__details" aria-label={t.t(key!("attempts-label"))}>
+                    for attempt in &operation.attempts {
+                        <li data-testid="attempt">{ t.translate(attempt) }</li>
+                    }
+                </ul>
+            }
             if *is_expanded {
                 <p class="results__details">
                     { details.join(" · ") }{ " " }

@@ -12,6 +12,10 @@ pub(super) fn element_id(store: StoreId) -> String {
     format!("map-cell-{}", store.get())
 }
 
+pub(super) fn span_style(span: usize) -> Option<String> {
+    (span > 1).then(|| format!("grid-column:span {span}"))
+}
+
 #[derive(Properties, PartialEq)]
 pub(super) struct ReplicaCellProps {
     pub store: StoreId,
@@ -29,6 +33,7 @@ pub(super) fn ReplicaCell(props: &ReplicaCellProps) -> Html {
         "map__cell",
         region_class(cell.color),
         cell.is_shown.then_some("map__cell--shown"),
+        replica.is_some_and(|replica| replica.epoch.is_some()).then_some("map__cell--differs"),
         (!cell.has_quorum).then_some("map__cell--no-quorum"),
         (cell.transfer == Some(Transfer::Passing)).then_some("map__cell--passing"),
     );
@@ -36,6 +41,8 @@ pub(super) fn ReplicaCell(props: &ReplicaCellProps) -> Html {
     html! {
         <div role="gridcell" {class} id={cell.is_shown.then(|| element_id(*store))}
             tabindex={if props.is_tab_stop { "0" } else { "-1" }}
+            style={span_style(cell.span)}
+            aria-colspan={(cell.span > 1).then(|| cell.span.to_string())}
             title={description} data-testid="map-cell"
             data-store={store.get().to_string()} data-region={cell.region.get().to_string()}
             data-detail={<&str>::from(cell.detail)}
@@ -78,7 +85,12 @@ fn Contents(ContentsProps { replica, detail }: &ContentsProps) -> Html {
                 <Icon name={replica.role.icon()} />
                 if has_words {
                     <span class="map__role-name">{ t.translate(&replica.role.name()) }</span>
-                    if let Some(note) = replica.note {
+                    if let Some(range) = &replica.range {
+                        <span class="map__own-range">{ t.translate(range) }</span>
+                    }
+                    if let Some(epoch) = &replica.epoch {
+                        <OwnEpoch epoch={epoch.clone()} />
+                    } else if let Some(note) = replica.note {
                         <span class="map__note">{ t.translate(&note.name()) }</span>
                     }
                 }
@@ -86,6 +98,21 @@ fn Contents(ContentsProps { replica, detail }: &ContentsProps) -> Html {
             if let Some(data) = data {
                 <span class="map__data" data-testid="map-data">{ data }</span>
             }
+        </span>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+pub(super) struct OwnEpochProps {
+    pub epoch: AttrValue,
+}
+
+/// The part of a party's epoch that differs from the column's.
+#[component]
+pub(super) fn OwnEpoch(OwnEpochProps { epoch }: &OwnEpochProps) -> Html {
+    html! {
+        <span class="map__own-epoch" data-testid="map-own-epoch">
+            <Icon name="warn" /><span>{ epoch }</span>
         </span>
     }
 }

@@ -18,6 +18,7 @@ use yew::prelude::*;
 
 use super::{
     footer::MapLegend,
+    parties::{RecordRow, RequestRow},
     rows::{HeaderRow, StoreRow},
 };
 use crate::{
@@ -27,11 +28,17 @@ use crate::{
 
 /// The heights in pixels that the stylesheet's sizes of a row need.
 const HEADER_HEIGHT: f64 = 48.0;
+const CLIENT_HEIGHT: f64 = 46.0;
+/// The least height of a store's row, with its share of the legend.
+const MIN_ROW_HEIGHT: f64 = 28.0;
+const SCHEDULER_HEIGHT: f64 = 24.0;
 const TWO_LINE_HEIGHT: f64 = 42.0;
 const THREE_LINE_HEIGHT: f64 = 60.0;
 const LARGE_HEIGHT: f64 = 68.0;
 /// Large text also needs a map of this width.
 const LARGE_WIDTH: f64 = 960.0;
+/// In a narrower map, a cell has no room for its role beside its keys.
+const ONE_LINE_WIDTH: f64 = 480.0;
 const PROMPT_HEIGHT: f64 = 52.0;
 
 #[derive(Properties, PartialEq)]
@@ -100,7 +107,7 @@ pub fn RegionMap(RegionMapProps { onaction }: &RegionMapProps) -> Html {
         grid.rows.iter().flat_map(|row| &row.cells).any(|cell| cell.replica.is_none());
 
     html! {
-        <section id="stage" class={classes!("map", size_class(size, grid.rows.len()))}
+        <section id="stage" class={classes!("map", size_class(size, &grid))}
             aria-label={t.t(key!("stage-label"))} data-testid="map">
             <div ref={viewport} class="map__viewport">
                 <div role="grid" class="map__grid" aria-label={t.t(key!("map-label"))}
@@ -110,7 +117,14 @@ pub fn RegionMap(RegionMapProps { onaction }: &RegionMapProps) -> Html {
                     onkeydown={input.listener(Input::on_key)}>
                     <HeaderRow columns={&grid.columns}
                         tab_stop={tab_stop.region.filter(|_| tab_stop.store.is_none())} />
+                    <RecordRow name={t.t(key!("stage-client"))} test_id="map-client"
+                        cells={&grid.client} />
+                    <RequestRow />
                     { for rows }
+                    if let Some(cells) = &grid.scheduler {
+                        <RecordRow name={t.t(key!("scheduler-title"))} test_id="map-records"
+                            {cells} />
+                    }
                 </div>
             </div>
             <div class="map__footer">
@@ -129,9 +143,16 @@ pub fn RegionMap(RegionMapProps { onaction }: &RegionMapProps) -> Html {
     }
 }
 
-fn size_class(size: Size, rows: usize) -> Option<&'static str> {
-    let row_height = (size.height - HEADER_HEIGHT) / rows.max(1) as f64;
-    if row_height < TWO_LINE_HEIGHT {
+/// The stores come first: the client and the scheduler give up their rows if they are in the way.
+fn size_class(size: Size, grid: &RegionGrid) -> Classes {
+    let rows = grid.rows.len().max(1) as f64;
+    let scheduler = if grid.scheduler.is_some() { SCHEDULER_HEIGHT } else { 0.0 };
+    let alone = (size.height - HEADER_HEIGHT) / rows;
+    let shared = alone - (CLIENT_HEIGHT + scheduler) / rows;
+    let needed = if size.width < ONE_LINE_WIDTH { TWO_LINE_HEIGHT } else { MIN_ROW_HEIGHT };
+    let is_crowded = shared < needed;
+    let row_height = if is_crowded { alone } else { shared };
+    let height_class = if row_height < TWO_LINE_HEIGHT {
         Some("map--low")
     } else if row_height < THREE_LINE_HEIGHT {
         Some("map--medium")
@@ -139,7 +160,8 @@ fn size_class(size: Size, rows: usize) -> Option<&'static str> {
         Some("map--large")
     } else {
         None
-    }
+    };
+    classes!(height_class, is_crowded.then_some("map--crowded"))
 }
 
 fn column_template(grid: &RegionGrid, sizes: &ColumnSizes) -> String {

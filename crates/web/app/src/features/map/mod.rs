@@ -4,6 +4,7 @@ mod bar;
 mod cell;
 mod footer;
 mod grid;
+mod parties;
 mod placement;
 mod rows;
 

@@ -77,6 +77,8 @@ fn RegionHeader(RegionHeaderProps { column, is_tab_stop }: &RegionHeaderProps) -
                     </b>
                     if let Some(icon) = icon {
                         <span class="map__status"><Icon name={icon} /><span>{ status }</span></span>
+                    } else if column.detail == CellDetail::Keys {
+                        <span class="map__epoch" data-testid="map-epoch">{ &column.epoch }</span>
                     }
                     <span class="map__range">{ range }</span>
                 </span>

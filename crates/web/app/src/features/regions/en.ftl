@@ -1,5 +1,5 @@
 regions-label = Regions in key order. Press Enter to split the selected one.
-regions-description = { $region }, keys { $range }, { $status }, epoch { $epoch }
+regions-description = { $region }, keys { $range }, { $status }, { $epoch }
 regions-range = { $start } to { $end }
 regions-range-first = before { $end }
 regions-range-last = { $start } to end
@@ -7,7 +7,6 @@ regions-leader = leader { $store }
 regions-no-leader = no leader
 regions-no-quorum = no quorum
 regions-frozen = frozen
-regions-epoch = epoch { $epoch }
 regions-learners = learners { $stores }
 split-intro = A region is a range of keys with its own Raft group. A split moves the upper part of the range to a new region.
 split-key-label = First key of the new region

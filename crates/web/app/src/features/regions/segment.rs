@@ -2,7 +2,7 @@
 
 use app_logic::{
     features::regions::{RegionMsg, RegionSummary, SplitPhase, describe_range},
-    text::format::{format_size, join_stores},
+    text::format::{format_epoch, format_size, join_stores},
 };
 use i18n::{format::display_bytes, message};
 use types::id::RegionId;
@@ -34,7 +34,7 @@ pub(super) fn RegionSegment(RegionSegmentProps { summary }: &RegionSegmentProps)
         region = region.id.to_string(),
         range = range.clone(),
         status = status.clone(),
-        epoch = region.epoch.to_string()
+        epoch = format_epoch(region.epoch)
     ));
     let split_class = summary.split.as_ref().map(|phase| match phase {
         SplitPhase::Pending(_) => "region--splitting",
@@ -63,7 +63,7 @@ pub(super) fn RegionSegment(RegionSegmentProps { summary }: &RegionSegmentProps)
                 <b>{ region.id.to_string() }</b>
                 <span class="region__range">{ range }</span>
                 <span class="region__facts">
-                    { t.t(message!("regions-epoch", epoch = region.epoch.to_string())) }
+                    { format_epoch(region.epoch) }
                     if let Some(size) = summary.size.filter(|size| *size > 0) {
                         { " · " }{ format_size(size) }
                     }

@@ -1,5 +1,5 @@
 regions-label = 按键排序的 Region。按 Enter 分裂选中的 Region。
-regions-description = { $region }，键：{ $range }，{ $status }，epoch { $epoch }
+regions-description = { $region }，键：{ $range }，{ $status }，{ $epoch }
 regions-range = { $start } 到 { $end }
 regions-range-first = { $end } 之前
 regions-range-last = { $start } 到末尾
@@ -7,7 +7,6 @@ regions-leader = Leader { $store }
 regions-no-leader = 无 Leader
 regions-no-quorum = 无多数派
 regions-frozen = 已冻结
-regions-epoch = epoch { $epoch }
 regions-learners = Learner { $stores }
 split-intro = Region 是一段键范围，拥有自己的 Raft 组。分裂会把范围的后一部分交给新的 Region。
 split-key-label = 新 Region 的第一个键

@@ -6,11 +6,11 @@ use app_logic::{
     Msg, Overlay,
     features::{
         client::ClientMsg,
-        stage::{Actor, ClientScene, Layout, SchedulerScene, path_data},
+        stage::{Actor, ClientScene, Layout, Rect, SchedulerScene, path_data},
     },
     text::variants,
 };
-use i18n::key;
+use i18n::{key, message};
 use ui::Icon;
 use yew::prelude::*;
 
@@ -19,6 +19,9 @@ use crate::hooks::use_translation;
 
 /// The ID of the scheduler's button, to which its menu is anchored.
 pub const SCHEDULER_ID: &str = "scheduler";
+
+/// A lower box has room for two small lines. In pixels.
+const LOW_HEIGHT: f64 = 40.0;
 
 #[derive(Properties, PartialEq)]
 pub(super) struct ActorsProps {
@@ -42,28 +45,16 @@ pub(super) fn Actors(props: &ActorsProps) -> Html {
     .map(|line| path_data(&[line.from, line.to]))
     .collect();
 
-    let class = classes!("actor", (layout.client.height < 40.0).then_some("actor--low"));
+    let class = classes!("actor", (layout.scheduler.height < LOW_HEIGHT).then_some("actor--low"));
 
     html! {
         <>
             <svg class="stage__layer" aria-hidden="true">
-                <path class="actor__line" d={lines} />
+                <path class="actor__line" d={lines} data-testid="actor-lines" />
             </svg>
             if let Some(client) = client {
-                <button type="button" class={class.clone()} style={layout.client.style()}
-                    data-testid="stage-client" disabled={!props.has_client_form}
-                    title={props.has_client_form.then(|| t.t(key!("stage-client-open")))}
-                    onclick={onaction.reform(|_| ClientMsg::Open.into())}>
-                    <Icon name="client" class="actor__icon" />
-                    <span class="actor__title" title={client.operation.clone()}>
-                        { client.operation.clone().unwrap_or_else(|| t.t(key!("stage-client"))) }
-                    </span>
-                    if let Some(status) = &client.status {
-                        <span class={classes!("actor__status", severity_class(client.severity))}>
-                            { t.translate(status) }
-                        </span>
-                    }
-                </button>
+                <ClientBox client={client.clone()} rect={layout.client}
+                    has_form={props.has_client_form} {onaction} />
             }
             if let Some(scheduler) = scheduler {
                 <button type="button" id={SCHEDULER_ID} {class}
@@ -81,5 +72,48 @@ pub(super) fn Actors(props: &ActorsProps) -> Html {
                 </button>
             }
         </>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct ClientBoxProps {
+    client: ClientScene,
+    rect: Rect,
+    has_form: bool,
+    onaction: Callback<Msg>,
+}
+
+#[component]
+fn ClientBox(ClientBoxProps { client, rect, has_form, onaction }: &ClientBoxProps) -> Html {
+    let t = use_translation();
+    let is_low = rect.height < LOW_HEIGHT;
+    let refusal = client.refusal.as_ref().filter(|_| !is_low || client.is_waiting);
+    let status = client.status.clone().filter(|_| !is_low || refusal.is_none()).map(|status| {
+        if client.has_recovered { message!("client-recovered", status) } else { status }
+    });
+    let class = classes!(
+        "actor",
+        (is_low || refusal.is_some()).then_some("actor--low"),
+        (refusal.is_some() && status.is_some()).then_some("actor--refused"),
+    );
+    html! {
+        <button type="button" {class} style={rect.style()} data-testid="stage-client"
+            disabled={!has_form} title={has_form.then(|| t.t(key!("stage-client-open")))}
+            onclick={onaction.reform(|_| ClientMsg::Open.into())}>
+            <Icon name="client" class="actor__icon" />
+            <span class="actor__title" title={client.operation.clone()}>
+                { client.operation.clone().unwrap_or_else(|| t.t(key!("stage-client"))) }
+            </span>
+            if let Some(refusal) = refusal {
+                <span class="actor__status stage__danger" data-testid="client-refusal">
+                    { t.translate(refusal) }
+                </span>
+            }
+            if let Some(status) = status {
+                <span class={classes!("actor__status", severity_class(client.severity))}>
+                    { t.translate(&status) }
+                </span>
+            }
+        </button>
     }
 }

@@ -118,6 +118,7 @@ store-crash-append = crashes on append
 store-crash-snapshot = crashes on snapshot
 store-bug = bug: { $rule }
 store-frozen = frozen
+store-epoch = has { $epoch }
 store-outgoing = outgoing voter
 store-incoming = incoming voter
 store-old-and-new = old and new voter
@@ -127,6 +128,7 @@ store-gone-voter = wiped { $store } is still a voter
 
 client-read = returned { $value }
 client-not-swapped = not written
+client-recovered = retry: { $status }
 client-waits-for = waiting for { $store }
 client-workload-runs = running a workload
 client-outcome-unknown = outcome unknown

@@ -118,6 +118,7 @@ store-crash-append = 追加时将宕机
 store-crash-snapshot = 安装快照时将宕机
 store-bug = 缺陷：{ $rule }
 store-frozen = 已冻结
+store-epoch = 处于 { $epoch }
 store-outgoing = 即将退出的投票者
 store-incoming = 即将加入的投票者
 store-old-and-new = 新旧配置的投票者
@@ -127,6 +128,7 @@ store-gone-voter = 已清空的 { $store } 仍是投票者
 
 client-read = 返回 { $value }
 client-not-swapped = 未写入
+client-recovered = 重试：{ $status }
 client-waits-for = 等待 { $store }
 client-workload-runs = 正在运行负载
 client-outcome-unknown = 结果未知
