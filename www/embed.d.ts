@@ -28,6 +28,8 @@ interface RaftPlaygroundAttributes {
   show?: string;
   /** `"auto"`, or the speed relative to real time, from 0.01 to 10. */
   speed?: number | string;
+  /** The label or the number of the stage to open, such as `c` or `3`. */
+  stage?: number | string;
   /** The lesson step, starting at 1. */
   step?: number | string;
   /** An error message for the symptom finder. */
@@ -82,6 +84,7 @@ interface RaftPlaygroundElement extends HTMLElement {
   readonly address: string;
   /** Sends a command such as `crash S2` to the cluster. Resolves when it completes. */
   ask(line: "state"): Promise<RaftPlaygroundState>;
+  ask(line: `stage ${string}`): Promise<boolean>;
   ask(line: string): Promise<unknown>;
   addEventListener<Name extends keyof RaftPlaygroundEvents>(
     name: Name,

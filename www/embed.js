@@ -9,7 +9,8 @@
   /** @type {(keyof RaftPlaygroundAttributes)[]} */
   const PARAMETERS = [
     "allow", "at", "caption", "cluster", "disks", "goal", "lang", "lesson", "paused", "recording",
-    "region", "scenario", "show", "speed", "step", "symptom", "text", "theme", "title", "until",
+    "region", "scenario", "show", "speed", "stage", "step", "symptom", "text", "theme", "title",
+    "until",
   ];
   // Attributes that take a built-in ID or a file URL.
   const SCENARIO_ATTRIBUTES = ["lesson", "scenario"];
@@ -40,7 +41,7 @@
   /** The URL of the file that an attribute names, relative to this page, not the playground. */
   function fileUrl({ name, value }) {
     const isFile =
-      name === "recording" || (SCENARIO_ATTRIBUTES.includes(name) && value.includes(".toml"));
+      name === "recording" || (SCENARIO_ATTRIBUTES.includes(name) && /\.toml/i.test(value));
     return isFile && value ? parseUrl(value, document.baseURI)?.href : undefined;
   }
 
@@ -61,7 +62,7 @@
 
   // Stops a download that exceeds the playground's limits. The frame then reports the size.
   async function readBounded({ body, url }, onData) {
-    let remaining = url.includes(".toml") ? 1e6 : 100e6;
+    let remaining = /\.toml/i.test(url) ? 1e6 : 100e6;
     const transform = (chunk, controller) => {
       onData();
       controller.enqueue(chunk);

@@ -315,7 +315,8 @@ fn changed_figure(change: fn(&mut Recording)) -> Result<(String, Recording)> {
     let mut recording = Recording::decode_any(&payload.recording)?;
     change(&mut recording);
     let figure = payload.figure.context("no figure")?;
-    Ok((encode_fragment(&figure.encode(&recording.encode_link())), recording))
+    let content = types::codec::encode(&(figure, recording.encode_link()));
+    Ok((encode_fragment(&[b"RPfg", &*content].concat()), recording))
 }
 
 #[tokio::test]

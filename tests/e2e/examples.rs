@@ -141,6 +141,44 @@ async fn reveal_js_example_fits_and_forwards_keys() -> Result<()> {
 }
 
 #[tokio::test]
+async fn remote_alone_steps_through_the_figure_in_both_directions() -> Result<()> {
+    run_parallel(|fixture| async move {
+        // The terms of the stages, in the order in which a walk from that slide meets them.
+        for (start, key, expected, end) in
+            [(0, PAGE_DOWN, [2, 3, 4, 5], 2), (2, PAGE_UP, [5, 4, 3, 2], 0)]
+        {
+            let (_site, page) = open_example(&fixture, &format!("/slides.html#/{start}")).await?;
+            let ready = "await customElements.whenDefined('raft-playground');
+                while (!window.Reveal?.getCurrentSlide()) await new Promise(requestAnimationFrame);
+                return null";
+            page.eval_async::<Value>(ready, &[]).await?;
+            let term = "return (await document.querySelector('raft-playground').ask('state')).term";
+            let slide = "return Reveal.getIndices().h";
+            for expected in expected {
+                press(&page, key).await?;
+                until(format!("the figure shows term {expected}"), TIMEOUT, || async {
+                    Ok((page.eval_async::<Option<u64>>(term, &[]).await? == Some(expected))
+                        .then_some(()))
+                })
+                .await?;
+                ensure!(page.eval::<u64>(slide, &[]).await? == 1, "the figure was skipped");
+                // Ends the transition, which a further press would only skip.
+                let finish = "return await document.querySelector('raft-playground').ask(a[0])";
+                page.eval_async::<Value>(finish, &[json!(format!("stage {}", expected - 1))])
+                    .await?;
+            }
+            press(&page, key).await?;
+            until(format!("slide {end} is shown"), TIMEOUT, || async {
+                Ok((page.eval::<u64>(slide, &[]).await? == end).then_some(()))
+            })
+            .await?;
+        }
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
 async fn notebook_example_matches_guide_and_runs() -> Result<()> {
     let notebook: Value = serde_json::from_str(include_str!("../../www/examples/notebook.ipynb"))?;
     let lines: Vec<String> = serde_json::from_value(notebook["cells"][1]["source"].clone())?;

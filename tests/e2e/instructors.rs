@@ -232,9 +232,16 @@ async fn own_run_becomes_figure_in_link_and_embed() -> Result<()> {
         // The button moves when the link appears above it.
         page.find(&by("share-link")).await?;
         page.click(&by("share-figure")).await?;
-        page.fill(&by("share-caption").with("stage", "0"), "All is <b>well</b>").await?;
-        audit_page(&page, fixture.kind, "the figure editor").await?;
-        let link = field_value(&page, "share-figure-link").await?;
+        let script = field_value(&page, "script-text").await?;
+        let suggested =
+            script.lines().find(|line| line.starts_with("caption")).context("no caption")?;
+        let script = script.replacen(suggested, "caption = 'All is <b>well</b>'", 1);
+        page.paste(&by("script-text"), &script).await?;
+        page.click(&by("script-run")).await?;
+        wait_for_text(&page, "[data-testid=caption]", "All is <b>well</b>").await?;
+        audit_page(&page, fixture.kind, "the script editor").await?;
+        page.click(&by("script-share")).await?;
+        let link = field_value(&page, "share-link").await?;
         let site =
             serve_course_page(&fixture, &field_value(&page, "share-html").await?, &[]).await?;
 
@@ -303,7 +310,7 @@ mod chromium {
                 ("lesson=lesson.toml", step, "Only in English."),
                 ("lesson=stuck.toml", "[data-testid=lesson-failure]", "stuck.toml, line 12: "),
                 ("scenario=word.toml", notice, "word.toml, line 3: "),
-                ("scenario=run.toml", notice, "run.toml, line 3: "),
+                ("scenario=run.toml", "[data-testid=script-stop]", "Line 3: "),
                 ("scenario=none.toml", notice, "none.toml could not be loaded"),
             ] {
                 let element = json!(format!("<raft-playground {attributes}></raft-playground>"));
@@ -316,6 +323,38 @@ mod chromium {
                 page.session.driver.enter_default_frame().await?;
             }
             Ok(())
+        })
+        .await
+    }
+
+    #[tokio::test]
+    async fn failed_script_is_fixed_in_a_draft_and_printed() -> Result<()> {
+        run_parallel(|fixture| async move {
+            let page = fixture.page("").await?;
+            let file = "before = ['campaign S1', 'leads(S1)']\n[[stages]]\n[[stages]]\n\
+                caption = 'Down'\nscript = ['crash S1', 'down(S2) within 1 ms']";
+            open_scenario(&page, file).await?;
+            wait_for_text(&page, "[data-testid=script-stop]", "found up(S2)").await?;
+            let fixed = file.replace("down(S2)", "down(S1)");
+            page.paste(&by("script-text"), &fixed).await?;
+            page.find(&by("script-discard")).await?;
+
+            page.session.driver.refresh().await?;
+            page.find(&by("script-discard")).await?;
+            ensure!(field_value(&page, "script-text").await? == fixed);
+            page.click(&by("script-run")).await?;
+            wait_for_text(&page, "[data-testid=caption]", "Down").await?;
+
+            page.eval::<Value>("window.print = () => {}; return null", &[]).await?;
+            page.click(&by("script-print")).await?;
+            for (label, status) in [("a", "up"), ("b", "crashed")] {
+                let panel = by("panel").with("label", label);
+                let store = by("store").with("store", "1").with("status", status);
+                wait_for_text(&page, &format!("{panel} {store}"), "S1").await?;
+            }
+            audit_page(&page, Kind::from_env()?, "the panels of a figure").await?;
+            page.click(&by("panels-close")).await?;
+            page.find(&by("script-text")).await.map(drop)
         })
         .await
     }

@@ -52,6 +52,7 @@ submissions-details = What happened
 submissions-open = Open
 submissions-start-file = { $file }
 submissions-start-new = A new cluster
+submissions-start-script = The script in the link
 submissions-start-run = A recorded run
 submissions-no-link = No link
 submissions-waiting = Waiting

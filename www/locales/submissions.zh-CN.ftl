@@ -52,6 +52,7 @@ submissions-details = 经过
 submissions-open = 打开
 submissions-start-file = { $file }
 submissions-start-new = 新集群
+submissions-start-script = 链接中的脚本
 submissions-start-run = 录制的运行
 submissions-no-link = 没有链接
 submissions-waiting = 等待中

@@ -7,7 +7,16 @@ declare var fetchFile: (url: string, limit: number) => Promise<Response>;
 declare var isOutdated: () => Promise<boolean>;
 declare var startWorker: (role: string) => unknown;
 /** Defined by reveal.js, in the example slides. */
-declare var Reveal: { initialize(options: object): void };
+declare var Reveal: {
+  initialize(options: object): void;
+  on(name: string, listener: (event: Record<string, HTMLElement>) => void): void;
+  getSlides(): HTMLElement[];
+  getCurrentSlide(): HTMLElement;
+  isOverview(): boolean;
+  isPaused(): boolean;
+  next(): void;
+  prev(): void;
+};
 
 // The build generates these modules.
 declare module "*/app.js" {

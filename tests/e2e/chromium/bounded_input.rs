@@ -53,7 +53,7 @@ async fn huge_files_are_rejected_before_they_are_read() -> Result<()> {
 #[tokio::test]
 async fn long_script_can_be_canceled() -> Result<()> {
     run_parallel(|fixture| async move {
-        let script = format!("before = [{}]", "'run 3600 s',".repeat(100));
+        let script = "before = ['run 1 s', 'run 3599 s']".to_owned();
         let pages = [("/long.toml".to_owned(), script.into_bytes())].into();
         fixture.server.reconfigure(Hosting { pages, ..Hosting::default() });
         let session = fixture.browser(&Options::default()).await?;

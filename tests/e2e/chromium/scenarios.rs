@@ -7,7 +7,7 @@ use tests::harness::{PHONE, Page, TIMEOUT, by, emulate_viewport, run_parallel, u
 /// Script that selects a file with the content `a[0]` in the file input.
 const CHOOSE_FILE: &str = "const field = document.querySelector('.menu [data-testid=open-file]');
     const files = new DataTransfer();
-    files.items.add(new File([a[0]], 'mine.toml'));
+    files.items.add(new File([a[0]], 'MINE.TOML'));
     field.files = files.files;
     field.dispatchEvent(new Event('change', { bubbles: true }));
     return true;";
@@ -34,7 +34,7 @@ async fn scenario_file_opens_or_reports_error() -> Result<()> {
         let reason = page.text(&by("notice")).await?;
         ensure!(reason.contains("line 1") && reason.contains("crush"), "{reason}");
         // A long-running scenario can be canceled, and another scenario still opens afterward.
-        open_scenario(&page, "before = [\"run 3600 s\", \"run 3600 s\", \"run 3600 s\"]").await?;
+        open_scenario(&page, "before = ['run 3600 s']").await?;
         page.click(&by("job-cancel")).await?;
         open_scenario(&page, text).await?;
         page.wait_for_data(&crashed, "status", "crashed").await?;

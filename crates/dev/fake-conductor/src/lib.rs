@@ -119,7 +119,9 @@ impl FakeConductor {
             ToConductor::Run(run) => self.apply_run_command(run),
             ToConductor::Show(region) => self.sim.conductor_mut().select_region(region),
             ToConductor::ShowMap(shows_map) => self.shows_map = shows_map,
-            ToConductor::Script { lines, .. } => self.run_script(lines),
+            ToConductor::Script { lines, line_numbers, .. } => {
+                self.run_script(lines, &line_numbers)
+            }
             ToConductor::PlayScript(lines) => self.start_task(lines),
             other => return self.answer(other),
         }

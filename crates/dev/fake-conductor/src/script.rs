@@ -1,24 +1,30 @@
 //! Runs the setup of a scenario, and the tasks of a lesson.
 
 use anyhow::Result;
-use protocol::{FromConductor, ScriptFailure};
+use protocol::{FromConductor, ScriptFailure, script::ScriptStop};
 use scenario::{Script, ScriptStep};
 
 use crate::FakeConductor;
 
 impl FakeConductor {
-    pub(crate) fn run_script(&mut self, lines: Vec<String>) {
-        let result = self.fast_forward(lines).map(|()| false);
-        self.finish_script(result.map_err(|error| ScriptFailure::Line(error.to_string())));
+    pub(crate) fn run_script(&mut self, lines: Vec<String>, line_numbers: &[u32]) {
+        let numbers = &line_numbers[..lines.len().min(line_numbers.len())];
+        let result = match Script::read(lines) {
+            Ok(script) => {
+                self.fast_forward(script.with_line_numbers(numbers)).map_err(ScriptFailure::Stopped)
+            }
+            Err(error) => Err(ScriptFailure::Line(error.to_string())),
+        };
+        self.finish_script(result.map(|()| false));
     }
 
-    fn fast_forward(&mut self, lines: Vec<String>) -> Result<()> {
-        let mut script = Script::read(lines)?;
+    fn fast_forward(&mut self, mut script: Script) -> Result<(), Box<ScriptStop>> {
         loop {
-            match script.next(&self.sim.conductor_mut().frame())? {
+            let frame = self.sim.conductor_mut().frame();
+            match script.next(&frame).map_err(|error| script.explain(&error, &frame))? {
                 ScriptStep::Act(actions) => {
                     for action in actions {
-                        self.sim.act(action)?;
+                        self.sim.act(action).map_err(|error| script.explain_rejection(error))?;
                     }
                 }
                 ScriptStep::Advance(until) => drop(self.sim.advance(until)),

@@ -101,6 +101,23 @@ impl User {
         Ok(())
     }
 
+    /// Like [`Self::take_random_step`], with only what the toolbar and the map offer.
+    #[cfg(test)]
+    pub(super) fn use_toolbar_or_map(&mut self, session: &mut Session) {
+        let store = self.pick(&session.page.cluster().stores());
+        match self.rng.below(12) {
+            0..=2 => drop(session.click(commands::WRITE.command())),
+            3 => self.partition_network(session),
+            4 => drop(session.click(commands::HEAL.command())),
+            5 | 6 => drop(
+                session.click(commands::CRASH.on(store))
+                    || session.click(commands::START.on(store)),
+            ),
+            7..=10 => drop(self.send_random_request(session)),
+            _ => self.use_map(session),
+        }
+    }
+
     /// Sends either one random admin request, or a split and a voter change that overlap in time.
     /// Returns their expected effects. The cluster must be healthy.
     pub(super) fn send_admin_requests(&mut self, session: &mut Session) -> Result<Vec<Goal>> {

@@ -19,7 +19,10 @@ use types::{
     settings::{SettingError, SettingSpec, Settings},
 };
 
-use crate::{Condition, Goal, GoalError, Line};
+use crate::{
+    Condition, Goal, GoalError, Line,
+    limit::{TOO_LONG, first_line_past_limit},
+};
 
 /// A scripted run. With a goal it is a challenge, and with steps it is a lesson.
 #[derive(Debug, Clone, PartialEq, Eq, Deserialize)]
@@ -232,6 +235,9 @@ pub enum ReadError {
          site must send Access-Control-Allow-Origin."
     )]
     NotLoaded { address: String },
+    /// The script in a link cannot be decompressed, is too large, or is a lesson.
+    #[error("the link contains no figure or challenge; copy it again")]
+    Link,
     /// The file is invalid.
     #[error("{file}, line {line}: {problem}")]
     Invalid {
@@ -250,6 +256,8 @@ pub enum FileProblem {
     Toml(toml::de::Error),
     #[error("a file can be at most {max_kb} KB")]
     TooLarge { max_kb: usize },
+    #[error("{TOO_LONG}")]
+    TooLong,
     #[error(transparent)]
     Settings(#[from] SettingError),
     #[error(transparent)]
@@ -395,6 +403,11 @@ impl Scenario {
             .collect();
         // A separator is not in the file, and cannot fail.
         scenario.line_numbers.extend(join_scripts(&stages, &0));
+        if let Some(index) = first_line_past_limit(scenario.before.iter().chain(&scenario.sequel()))
+        {
+            let (line, problem) = (scenario.line_numbers[index], Box::new(FileProblem::TooLong));
+            return Err(ReadError::Invalid { file: file.to_owned(), line, problem });
+        }
         scenario.validate().map_err(|error| {
             ReadError::at(file, text, error.location.byte_offset_in(text), *error.problem)
         })?;

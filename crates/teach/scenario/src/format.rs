@@ -12,7 +12,7 @@ use types::{
     store::{AdminCommand, AdminRequest, Command, Region},
 };
 
-use crate::instruction::{LINK_SETTINGS, STORE_VERBS};
+use crate::instruction::{LINK_SETTINGS, STORE_VERBS, find_region};
 
 /// Formats an action as a scenario line. If the scenario language cannot express the action,
 /// returns only its name and target store.
@@ -49,8 +49,12 @@ fn format_action(action: &Action, frame: &Frame) -> Option<String> {
                 links.iter().map(|&(from, to)| format_link(from, to)).collect();
             format!("block {}", links.join(", "))
         }
-        Action::Admin { store, request } => format_admin(request, *store, &frame.region)?,
-        Action::Operator { request } => format_operator(request)?,
+        Action::Admin { store, request } => {
+            let region =
+                find_region(frame, request.region).map_or(&frame.region, |own| &own.region);
+            in_region(format_admin(request, *store, region)?, action, frame)
+        }
+        Action::Operator { request } => in_region(format_operator(request)?, action, frame),
         Action::Link { from, to, plan } => {
             let link = format_link(*from, *to);
             match plan {
@@ -80,6 +84,15 @@ fn format_action(action: &Action, frame: &Frame) -> Option<String> {
     })
 }
 
+/// Names the action's region, unless it is the displayed one or the line has its own place for it.
+fn in_region(line: String, action: &Action, frame: &Frame) -> String {
+    let names_region = line.starts_with("merge ") || line.starts_with("change ");
+    match action.region() {
+        Some(region) if region != frame.region.id && !names_region => format!("{line} in {region}"),
+        _ => line,
+    }
+}
+
 fn store_name(store: StoreId) -> String {
     match store {
         StoreId::SCHEDULER => "scheduler".to_owned(),
@@ -98,6 +111,7 @@ fn format_operator(request: &OperatorRequest) -> Option<String> {
         OperatorRequest::TransferLeader { to, .. } => {
             format!("transfer {} via scheduler", store_name(*to))
         }
+        OperatorRequest::MovePeer { from, to, .. } => format!("move {from} to {to}"),
         OperatorRequest::Merge { region, target } => format!("merge {region} into {target}"),
         OperatorRequest::Split { key: None, .. } => "split".to_owned(),
         OperatorRequest::Split { key: Some(key), .. } => format!("split {}", as_utf8(key)?),
@@ -144,6 +158,14 @@ fn format_command(command: &Command) -> Option<String> {
     Some(match command {
         Command::Put { key, value, .. } => format!("put {} = {}", as_utf8(key)?, as_utf8(value)?),
         Command::Append { key, value } => format!("append {} = {}", as_utf8(key)?, as_utf8(value)?),
+        Command::CompareAndSet { key, expected: Some(expected), new } => {
+            format!(
+                "compare-and-set {} = {} -> {}",
+                as_utf8(key)?,
+                as_utf8(expected)?,
+                as_utf8(new)?
+            )
+        }
         Command::Delete { key, .. } => format!("delete {}", as_utf8(key)?),
         Command::Get { key, .. } => format!("get {}", as_utf8(key)?),
         Command::ReplicaRead { consistency, .. } => {
@@ -162,6 +184,9 @@ fn format_admin(request: &AdminRequest, store: StoreId, region: &Region) -> Opti
         AdminCommand::CompactLog { .. } => format!("compact {store}"),
         AdminCommand::TransferLeader { to } => {
             format!("transfer {} via {store}", region.peer(*to)?.store)
+        }
+        AdminCommand::SendSnapshot { to } => {
+            format!("snapshot {} via {store}", region.peer(*to)?.store)
         }
         AdminCommand::AddVoter { store: on } => format!("add {on} via {store}"),
         AdminCommand::Step(OperatorStep::RemovePeer { peer }) => {

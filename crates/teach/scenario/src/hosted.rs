@@ -3,15 +3,17 @@
 use frames::permission::Permission;
 use teach_types::{
     lesson::Text,
+    link::decode_fragment,
     scenario::{ScenarioFile, ScenarioScript},
 };
 
-use crate::{Changes, Line, ReadError, Scenario};
+use crate::{Changes, Line, ReadError, Scenario, source};
 
 /// Display name for a file without a URL.
 const DEFAULT_FILE_NAME: &str = "the file";
 
-/// Parses an instructor's file. `text` is `None` if the file failed to load.
+/// Parses an instructor's file. `text` is `None` if the file failed to load, or if `address` is
+/// the fragment of a link that contains it.
 ///
 /// # Errors
 ///
@@ -20,17 +22,26 @@ pub fn parse_hosted_file(
     address: Option<&str>,
     text: Option<&str>,
 ) -> Result<ScenarioFile, ReadError> {
-    let name = address.map_or(DEFAULT_FILE_NAME, file_name);
+    let payload = address.and_then(|address| decode_fragment(address)?.ok());
+    let linked = payload.and_then(|payload| source::decode(&payload)).transpose()?;
+    let name = match linked {
+        Some(_) => source::LINK_NAME,
+        None => address.map_or(DEFAULT_FILE_NAME, file_name),
+    };
+    let text = linked.as_deref().or(text);
     // Some servers respond with an HTML page when the file does not exist.
     let Some(text) = text.filter(|text| !text.trim_start().starts_with('<')) else {
         let address = address.unwrap_or(DEFAULT_FILE_NAME).to_owned();
         return Err(ReadError::NotLoaded { address });
     };
     let scenario = Scenario::read(name, text)?;
-    let title = scenario
-        .title
-        .clone()
-        .unwrap_or_else(|| Text::untranslated(name.trim_end_matches(".toml")));
+    if linked.is_some() && scenario.lesson.is_some() {
+        return Err(ReadError::Link);
+    }
+    let stem =
+        name.to_ascii_lowercase().strip_suffix(".toml").map_or(name, |stem| &name[..stem.len()]);
+    let default_title = if linked.is_some() { "" } else { stem };
+    let title = scenario.title.clone().unwrap_or_else(|| Text::untranslated(default_title));
     Ok(ScenarioFile {
         address: address.map(str::to_owned),
         name: name.to_owned(),
@@ -38,6 +49,7 @@ pub fn parse_hosted_file(
         title,
         allowed: scenario.allow.as_deref().and_then(Permission::parse_list),
         script: scenario.lesson.is_none().then(|| to_script(&scenario)),
+        source: scenario.lesson.is_none().then(|| source::describe(text)),
         caption: scenario.caption,
         goal: scenario.goal,
         challenge: scenario.challenge,

@@ -8,6 +8,7 @@
 //! * [`LessonFile`] provides the scripts that take a reader through the steps of a lesson.
 //! * [`check()`] verifies that a scenario reaches its goals.
 //! * [`challenge`] decides whether the injected bug caused a user's win.
+//! * [`draft`] turns a run into a script, and [`source`] puts a script into a link.
 //! * [`course`] runs the tests of TinyKV and MIT 6.824, and [`bug`] demonstrates injected bugs.
 
 pub mod bug;
@@ -15,6 +16,7 @@ pub mod challenge;
 mod check;
 mod condition;
 pub mod course;
+pub mod draft;
 mod file;
 mod format;
 mod goal;
@@ -22,9 +24,11 @@ mod host;
 mod hosted;
 mod instruction;
 mod lesson;
+mod limit;
 mod parse;
 mod run;
 mod script;
+pub mod source;
 
 pub use check::{CheckError, Section, check};
 pub use condition::{Condition, ConditionTracker, max_timeout_us};
@@ -36,7 +40,7 @@ pub use hosted::parse_hosted_file;
 pub use instruction::{Instruction, Line};
 pub use lesson::{LessonFile, TaskScript};
 pub use parse::{ParseError, SyntaxError};
-pub use run::{Run, RunError, StagedRun, run, run_stages};
+pub use run::{Run, RunError, StagedRun, run, run_stages, run_until_failure};
 pub use script::{Script, ScriptError, ScriptStep};
 pub use teach_types::scenario::BUILT_IN_FILES;
 

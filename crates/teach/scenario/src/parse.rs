@@ -48,6 +48,10 @@ pub enum ParseError {
     OperationState(String),
     #[error("{0:?} is neither an instruction nor a condition")]
     UnknownKeyword(String),
+    #[error("write {0:?} in lowercase")]
+    Uppercase(String),
+    #[error("{0:?} is an instruction; give it a line of its own, and check its arguments")]
+    MisplacedInstruction(String),
     #[error("unknown invariant {0:?}; use the form R7")]
     UnknownInvariant(String),
     #[error("unknown link setting {0:?}; see docs/reference/scenarios.md")]

@@ -6,14 +6,21 @@ use cluster::{
     simulator::{Simulation, SimulationConfig},
 };
 use frames::{Frame, action::ActionError};
-use teach_types::figure::{FigureStages, ensure_first_stage};
+use teach_types::{
+    figure::{FigureStages, ensure_first_stage},
+    script::{ConditionPart, ScriptStop, StopReason},
+};
 use types::{
     settings::{SettingError, Settings},
     time::{US_PER_MS, VirtualTime},
     verdict::{HistoryCheck, Violation},
 };
 
-use crate::{Changes, Condition, ConditionTracker, Instruction, Line, Scenario, max_timeout_us};
+use crate::{
+    Changes, Condition, ConditionTracker, Instruction, Line, Scenario,
+    limit::{Budget, TOO_LONG},
+    max_timeout_us,
+};
 
 /// Maximum interval between condition checks on an idle cluster, in virtual microseconds.
 const POLL_INTERVAL_US: u64 = 50 * US_PER_MS;
@@ -43,7 +50,10 @@ pub enum RunError {
     Timeout {
         /// The conditions that still did not hold.
         missing: Vec<String>,
+        parts: Vec<ConditionPart>,
     },
+    #[error("{TOO_LONG}")]
+    TooLong,
     /// Wraps an error with its line number in the file.
     #[error("line {number}: {error}")]
     Line {
@@ -64,8 +74,12 @@ pub enum RunError {
 pub struct StagedRun {
     pub recording: Recording,
     pub stages: FigureStages,
-    /// The position of the first stage.
+    /// The frame at each stage that the run has reached.
+    pub frames: Vec<Frame>,
+    /// The position of the first stage, or that of `stop`.
     pub start: Goal,
+    /// The line that has ended the run early.
+    pub stop: Option<ScriptStop>,
     /// The first invariant violation.
     pub violation: Option<Violation>,
     /// Whether the clients' history is linearizable at the end of the run.
@@ -89,6 +103,46 @@ pub fn run(
     run.finish(scenario, &frames)
 }
 
+/// Like [`run`], but a line that fails only ends the run, and becomes its [`StagedRun::stop`].
+///
+/// # Errors
+///
+/// Returns [`RunError`] if the settings are invalid or the run cannot be recorded.
+pub fn run_until_failure(
+    scenario: &Scenario,
+    rule_registries: RuleRegistries,
+    report: fn(VirtualTime),
+) -> Result<StagedRun, RunError> {
+    let mut run = Run::new(scenario.settings(&Changes::new())?, rule_registries);
+    run.report = report;
+    let mut frames = Vec::new();
+    let Err(failure) = run.reach_stages(scenario, &mut frames) else {
+        return run.finish(scenario, &frames);
+    };
+    let reason = match (failure.error, failure.line) {
+        (RunError::Timeout { parts, .. }, Line::Wait(conditions)) => {
+            StopReason::Timeout { ms: max_timeout_us(conditions) / US_PER_MS, parts }
+        }
+        (RunError::Action { why, .. }, _) => StopReason::Rejected(why),
+        (RunError::NoTarget { .. }, _) => StopReason::NoTarget,
+        (RunError::TooLong, _) => StopReason::TooLong,
+        (error, _) => return Err(error),
+    };
+    let stop = ScriptStop { line: Some(failure.number), text: failure.line.text(), reason };
+    let start = position_of(&run.frame());
+    Ok(StagedRun { start, stop: Some(stop), ..run.finish(scenario, &frames)? })
+}
+
+const fn position_of(frame: &Frame) -> Goal {
+    Goal::Event { event: frame.event, now: Some(frame.now) }
+}
+
+struct FailedLine<'a> {
+    number: u32,
+    line: &'a Line,
+    error: RunError,
+}
+
 /// Runs a scenario, and returns the frame at each of its stages.
 ///
 /// # Errors
@@ -107,6 +161,8 @@ pub struct Run {
     sim: Simulation,
     checker: HistoryChecker,
     report: fn(VirtualTime),
+    /// `None` for a run that is not a file's script, such as a course test.
+    budget: Option<Budget>,
 }
 
 impl Run {
@@ -123,7 +179,25 @@ impl Run {
         let mut sim = Simulation::with_registries(config, rule_registries);
         sim.conductor_mut().enable_invariant_checks();
         sim.conductor_mut().enable_ui_client_history();
-        Self { sim, checker: HistoryChecker::new(true), report: |_| () }
+        Self { sim, checker: HistoryChecker::new(true), report: |_| (), budget: None }
+    }
+
+    /// Subjects all further lines to the limit of a script.
+    pub(crate) fn limit(&mut self) {
+        let conductor = self.sim.conductor();
+        self.budget = Some(Budget::starting_at(conductor.event(), conductor.now()));
+    }
+
+    /// Reports that time has passed, and enforces the limit.
+    fn on_advanced(&self) -> Result<(), RunError> {
+        let conductor = self.sim.conductor();
+        (self.report)(conductor.now());
+        match self.budget {
+            Some(budget) if budget.is_exceeded(conductor.event(), conductor.now()) => {
+                Err(RunError::TooLong)
+            }
+            _ => Ok(()),
+        }
     }
 
     /// Returns the current frame, including the linearizability verdict.
@@ -147,7 +221,7 @@ impl Run {
             Line::Run(us) => {
                 let until = self.sim.conductor().now().plus(*us);
                 while self.sim.advance(until) {
-                    (self.report)(self.sim.conductor().now());
+                    self.on_advanced()?;
                 }
                 Ok(())
             }
@@ -157,11 +231,25 @@ impl Run {
 
     /// Executes `before` and the scripts of all stages, and returns the frame at each stage.
     pub(crate) fn execute_stages(&mut self, scenario: &Scenario) -> Result<Vec<Frame>, RunError> {
+        let mut frames = Vec::new();
+        self.reach_stages(scenario, &mut frames).map_err(
+            |FailedLine { number, error, .. }| RunError::Line { number, error: Box::new(error) },
+        )?;
+        Ok(frames)
+    }
+
+    /// Adds the frame at each stage to `frames`, until a line fails.
+    fn reach_stages<'a>(
+        &mut self,
+        scenario: &'a Scenario,
+        frames: &mut Vec<Frame>,
+    ) -> Result<(), FailedLine<'a>> {
+        self.limit();
         let mut line_numbers = scenario.line_numbers.iter().copied();
         self.execute_numbered(&scenario.before, &mut line_numbers)?;
-        let mut frames = vec![self.frame()];
+        frames.push(self.frame());
         for (index, stage) in scenario.stages.iter().enumerate().skip(1) {
-            self.execute(&Line::STAGE_SEPARATOR)?;
+            self.separate_stages();
             if index > 1 {
                 // The line numbers are those of the joined scripts, which include this separator.
                 line_numbers.next();
@@ -169,7 +257,13 @@ impl Run {
             self.execute_numbered(&stage.script, &mut line_numbers)?;
             frames.push(self.frame());
         }
-        Ok(frames)
+        Ok(())
+    }
+
+    /// Executes [`Line::STAGE_SEPARATOR`]. It is left to the next line to report the limit.
+    pub(crate) fn separate_stages(&mut self) {
+        let until = self.sim.conductor().now().plus(1);
+        while self.sim.advance(until) {}
     }
 
     /// Ends the run of `scenario`. `frames` has the frame at each of its stages.
@@ -182,23 +276,27 @@ impl Run {
         ensure_first_stage(&mut all, None);
         let mut stages = FigureStages::new(scenario.title.clone(), all);
         stages.times = frames.iter().map(|frame| frame.now).collect();
-        let Frame { event, now, .. } = frames[0];
-        let start = Goal::Event { event, now: Some(now) };
-        let violation = self.sim.conductor().violation().cloned();
-        let history = self.frame().checks.history;
-        Ok(StagedRun { recording: self.recording()?, stages, start, violation, history })
+        let last = self.frame();
+        Ok(StagedRun {
+            recording: self.recording()?,
+            stages,
+            frames: frames.to_vec(),
+            start: position_of(frames.first().unwrap_or(&last)),
+            stop: None,
+            violation: self.sim.conductor().violation().cloned(),
+            history: last.checks.history,
+        })
     }
 
     /// Executes `lines`, and takes one item from `line_numbers` for each of them.
-    fn execute_numbered(
+    fn execute_numbered<'a>(
         &mut self,
-        lines: &[Line],
+        lines: &'a [Line],
         line_numbers: &mut impl Iterator<Item = u32>,
-    ) -> Result<(), RunError> {
+    ) -> Result<(), FailedLine<'a>> {
         for line in lines {
             let number = line_numbers.next().unwrap_or_default();
-            self.execute(line)
-                .map_err(|error| RunError::Line { number, error: Box::new(error) })?;
+            self.execute(line).map_err(|error| FailedLine { number, line, error })?;
         }
         Ok(())
     }
@@ -225,15 +323,19 @@ impl Run {
         let end = self.sim.conductor().now().plus(max_timeout_us(conditions));
         let mut tracker = ConditionTracker::default();
         loop {
-            let unsatisfied = tracker.unsatisfied(conditions, &self.frame());
+            let frame = self.frame();
+            let unsatisfied = tracker.unsatisfied(conditions, &frame);
             if unsatisfied.is_empty() {
                 return Ok(());
             }
             let now = self.sim.conductor().now();
-            (self.report)(now);
+            self.on_advanced()?;
             if now >= end {
                 let missing = unsatisfied.iter().map(|condition| condition.text.clone()).collect();
-                return Err(RunError::Timeout { missing });
+                return Err(RunError::Timeout {
+                    missing,
+                    parts: tracker.parts(conditions, &frame),
+                });
             }
             self.sim.advance(now.plus(POLL_INTERVAL_US).min(end));
         }

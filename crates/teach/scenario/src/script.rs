@@ -3,13 +3,21 @@
 
 use std::collections::VecDeque;
 
-use frames::{Frame, action::Action};
+use frames::{
+    Frame,
+    action::{Action, ActionError},
+};
+use teach_types::script::{ScriptStop, StopReason};
 use types::{
     event::EventId,
     time::{US_PER_MS, VirtualTime},
 };
 
-use crate::{ConditionTracker, Line, SyntaxError, max_timeout_us};
+use crate::{
+    ConditionTracker, Line, SyntaxError,
+    limit::{Budget, TOO_LONG},
+    max_timeout_us,
+};
 
 /// Maximum interval between condition checks on an idle cluster, in virtual microseconds.
 const POLL_INTERVAL_US: u64 = 50 * US_PER_MS;
@@ -27,6 +35,10 @@ pub struct Script {
     since: Option<VirtualTime>,
     tracker: ConditionTracker,
     advance: Option<Advance>,
+    /// `None` until the first call to [`Script::next`].
+    budget: Option<Budget>,
+    /// The source text of the latest instruction.
+    instruction: String,
 }
 
 /// The latest [`ScriptStep::Advance`], and the event after which it was returned.
@@ -47,13 +59,15 @@ pub enum ScriptStep {
     End,
 }
 
-/// Why a script cannot continue. Each variant has the source text of the line.
+/// Why a script cannot continue. The strings are the source text of the line.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
 pub enum ScriptError {
     #[error("{0:?} has no target")]
     NoTarget(String),
     #[error("timed out waiting for {0:?}")]
     Timeout(String),
+    #[error("{TOO_LONG}")]
+    TooLong,
 }
 
 impl Script {
@@ -102,11 +116,37 @@ impl Script {
     /// processed, or an empty string if there are no line numbers.
     #[must_use]
     pub fn error_prefix(&self) -> String {
-        self.line_numbers
-            .iter()
-            .rev()
-            .nth(self.following)
-            .map_or_else(String::new, |number| format!("line {number}: "))
+        self.line_number().map_or_else(String::new, |number| format!("line {number}: "))
+    }
+
+    fn line_number(&self) -> Option<u32> {
+        self.line_numbers.iter().rev().nth(self.following).copied()
+    }
+
+    /// Describes the `error` that [`Script::next`] has just returned for `frame`.
+    #[must_use]
+    pub fn explain(&self, error: &ScriptError, frame: &Frame) -> ScriptStop {
+        let line = self.lines.front();
+        let reason = match (error, line) {
+            (ScriptError::TooLong, _) => StopReason::TooLong,
+            (_, Some(Line::Wait(conditions))) => StopReason::Timeout {
+                ms: max_timeout_us(conditions) / US_PER_MS,
+                parts: self.tracker.parts(conditions, frame),
+            },
+            _ => StopReason::NoTarget,
+        };
+        ScriptStop {
+            line: self.line_number(),
+            text: line.map(Line::text).unwrap_or_default(),
+            reason,
+        }
+    }
+
+    /// Describes the rejection of an action that [`Script::next`] has just returned.
+    #[must_use]
+    pub fn explain_rejection(&self, error: ActionError) -> ScriptStop {
+        let reason = StopReason::Rejected(error);
+        ScriptStop { line: self.line_number(), text: self.instruction.clone(), reason }
     }
 
     /// Advances the script based on `frame` and returns what to do next.
@@ -115,6 +155,7 @@ impl Script {
     ///
     /// Returns [`ScriptError`] if an instruction has no target or a wait times out.
     pub fn next(&mut self, frame: &Frame) -> Result<ScriptStep, ScriptError> {
+        let budget = *self.budget.get_or_insert(Budget::starting_at(frame.event, frame.now));
         loop {
             let since = *self.since.get_or_insert(frame.now);
             self.following = self.lines.len().saturating_sub(1);
@@ -125,6 +166,7 @@ impl Script {
                     if actions.is_empty() {
                         return Err(ScriptError::NoTarget(instruction.text.clone()));
                     }
+                    self.instruction.clone_from(&instruction.text);
                     self.finish_line();
                     return Ok(ScriptStep::Act(actions));
                 }
@@ -139,6 +181,9 @@ impl Script {
                 }
             };
             if let Some(until) = until.filter(|until| frame.now < *until) {
+                if budget.is_exceeded(frame.event, frame.now) {
+                    return Err(ScriptError::TooLong);
+                }
                 return Ok(ScriptStep::Advance(until));
             }
             self.finish_line();

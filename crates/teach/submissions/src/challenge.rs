@@ -13,6 +13,7 @@ use i18n::{Message, message};
 use mutants::RULE_REGISTRIES;
 use scenario::{
     Changes, Goal, GoalError, Host, Line, ReadError, Scenario, Script, ScriptError, ScriptStep,
+    source,
 };
 use teach_types::{
     assignment::Assignment,
@@ -29,9 +30,10 @@ use types::{
 };
 
 /// Attributes that affect neither the run nor its result.
-const DISPLAY_ATTRIBUTES: [&str; 21] = [
+const DISPLAY_ATTRIBUTES: [&str; 22] = [
     "caption", "class", "dir", "embed", "hidden", "id", "lang", "part", "paused", "role", "show",
-    "slot", "speed", "src", "style", "symptom", "tabindex", "text", "theme", "title", "until",
+    "slot", "speed", "src", "stage", "style", "symptom", "tabindex", "text", "theme", "title",
+    "until",
 ];
 /// The parameters, besides the settings, that show a URL to be one of the playground.
 const ASSIGNMENT_PARAMETERS: [&str; 6] =
@@ -114,6 +116,7 @@ struct Embed {
     settings: Vec<(String, String)>,
     scenario: Option<String>,
     recording: Option<String>,
+    /// The payload of a share link.
     link: Option<Vec<u8>>,
     at: Option<VirtualTime>,
     region: Option<RegionId>,
@@ -146,6 +149,7 @@ impl PreparedChallenge {
         let name = match (file_name, &start) {
             (Some(name), _) => message!("submissions-start-file", file = name.as_str()),
             (None, Start::New(_)) => message!("submissions-start-new"),
+            (None, Start::Scenario(_)) => message!("submissions-start-script"),
             (None, _) => message!("submissions-start-run"),
         };
         let scenario = start.scenario();
@@ -217,8 +221,7 @@ impl Embed {
                 "recording" => embed.recording = Some(value),
                 "link" => {
                     let run = value.find('#').and_then(|at| decode_fragment(&value[at..])?.ok());
-                    let payload = LinkPayload::decode(&run.ok_or_else(invalid)?);
-                    embed.link = Some(payload.map_err(RecordingError::from)?.recording);
+                    embed.link = Some(run.ok_or_else(invalid)?);
                 }
                 "at" => match Line::try_from(format!("run {value} s")) {
                     Ok(Line::Run(us)) => embed.at = Some(VirtualTime::new(us)),
@@ -260,8 +263,8 @@ impl Embed {
         if self.is_foreign_url {
             return Err(TaskError::NotAnAssignment);
         }
-        if let Some(run) = &self.link {
-            return Ok(Start::Recorded(replay::decode_link(run, RULE_REGISTRIES)?));
+        if let Some(payload) = &self.link {
+            return Start::from_link(payload);
         }
         if let Some(address) = &self.scenario
             && let Some(text) = built_in_file(address)
@@ -298,7 +301,19 @@ impl Start {
             }
             (Err(error), Err(_)) => return Err(error.into()),
         };
-        let scenario = Scenario::read(&file.name, &text)?;
+        Self::from_script(&file.name, &text)
+    }
+
+    fn from_link(payload: &[u8]) -> Result<Self, TaskError> {
+        if let Some(text) = source::decode(payload) {
+            return Self::from_script(source::LINK_NAME, &text?);
+        }
+        let run = LinkPayload::decode(payload).map_err(RecordingError::from)?.recording;
+        Ok(Self::Recorded(replay::decode_link(&run, RULE_REGISTRIES)?))
+    }
+
+    fn from_script(name: &str, text: &str) -> Result<Self, TaskError> {
+        let scenario = Scenario::read(name, text)?;
         if scenario.lesson.is_some() {
             return Err(TaskError::Lesson);
         }

@@ -2,7 +2,10 @@
 
 use types::settings::SettingSpec;
 
-use crate::challenge::{CHALLENGES, file_address};
+use crate::{
+    challenge::{CHALLENGES, file_address},
+    scenario::is_toml,
+};
 
 const OPENING_TAG: &str = "<raft-playground";
 const HTML_ENTITIES: [(&str, &str); 4] =
@@ -40,7 +43,7 @@ impl Assignment {
         let (directory, file) = path.split_at(path.rfind('/').map_or(0, |slash| slash + 1));
         let mut parameters: Vec<_> =
             form_urlencoded::parse(query.as_bytes()).into_owned().collect();
-        if file.contains(".toml") {
+        if is_toml(file) {
             parameters = vec![("scenario".to_owned(), address.to_owned())];
         }
         if !crate::link::find_links(&url[address.len()..]).is_empty() {
@@ -70,7 +73,7 @@ impl Assignment {
     pub fn file_url(&self) -> Option<String> {
         let (_, address) = self.parameters.iter().rfind(|(name, _)| name == "scenario")?;
         let is_built_in = CHALLENGES.iter().any(|id| file_address(id) == *address);
-        if is_built_in || !address.contains(".toml") {
+        if is_built_in || !is_toml(address) {
             return None;
         }
         if address.contains("://") {

@@ -68,6 +68,27 @@ impl FigureStages {
     pub const fn new(title: Option<Text>, all: Vec<FigureStage>) -> Self {
         Self { title, all, times: Vec::new() }
     }
+
+    /// The label of the stage at `index`, or else its letter in the alphabet, or its number.
+    #[must_use]
+    pub fn label(&self, index: usize) -> String {
+        let label = self.all.get(index).and_then(|stage| stage.label.clone());
+        label.unwrap_or_else(|| default_label(index))
+    }
+
+    /// The index of the stage with this [label](Self::label), or with this 1-based number.
+    #[must_use]
+    pub fn find(&self, name: &str) -> Option<usize> {
+        let mut indexes = 0..self.all.len();
+        let labeled = indexes.clone().find(|index| self.label(*index).eq_ignore_ascii_case(name));
+        labeled.or_else(|| indexes.find(|index| (index + 1).to_string() == name))
+    }
+}
+
+/// `a` to `z`, and then numbers.
+#[must_use]
+pub fn default_label(index: usize) -> String {
+    ('a'..='z').nth(index).map_or_else(|| (index + 1).to_string(), String::from)
 }
 
 impl<Line> FigureStage<Line> {

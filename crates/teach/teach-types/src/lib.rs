@@ -12,6 +12,7 @@ pub mod link;
 #[cfg(test)]
 mod link_guards;
 pub mod scenario;
+pub mod script;
 pub mod shared_figure;
 pub mod submissions;
 pub mod text_file;

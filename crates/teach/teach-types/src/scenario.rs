@@ -13,6 +13,7 @@ use crate::{
     challenge::Challenge,
     figure::{FigureStage, STAGE_SEPARATOR, ensure_first_stage, join_scripts},
     lesson::Text,
+    script::ScriptSource,
 };
 
 /// Maximum size of a scenario, challenge or lesson file, in bytes.
@@ -26,10 +27,16 @@ pub fn default_settings() -> Settings {
     Settings { preset: Preset::Raft, scheduler: true, ..Settings::default() }
 }
 
+/// Whether a URL or a file name is that of a scenario file.
+#[must_use]
+pub fn is_toml(name: &str) -> bool {
+    name.to_ascii_lowercase().contains(".toml")
+}
+
 /// An instructor's scenario, as parsed by the lesson worker.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ScenarioFile {
-    /// The file's URL, or `None` for a local file.
+    /// The file's URL, the URL fragment that contains it, or `None` for a local file.
     pub address: Option<String>,
     /// The base name of the file, for messages.
     pub name: String,
@@ -47,6 +54,8 @@ pub struct ScenarioFile {
     pub allowed: Option<Vec<Permission>>,
     /// The script that sets up the cluster, or `None` for a lesson, which sets up its own cluster.
     pub script: Option<ScenarioScript>,
+    /// `None` for a lesson.
+    pub source: Option<ScriptSource>,
 }
 
 /// The settings and script that set up a scenario.

@@ -1,4 +1,5 @@
-//! A figure in a share link: the author's captions, followed by the payload of an ordinary link.
+//! A figure in a share link: either a compressed script, or a recorded figure, which has captions
+//! followed by the payload of an ordinary link. Only earlier builds have made recorded figures.
 
 use serde::{Deserialize, Serialize};
 use types::{codec, release::OtherRelease, time::VirtualTime};
@@ -9,11 +10,13 @@ use crate::{
 };
 
 const MAGIC: &[u8] = b"RPf";
-/// The byte after [`MAGIC`]. This is the first version.
+/// The byte after [`MAGIC`] in a recorded figure.
 const VERSION: u8 = b'g';
+/// The start of a script's payload. It is the next version, so that earlier builds say so.
+pub const SCRIPT_MAGIC: &[u8; 4] = b"RPfh";
 
-/// The maximum number of stages.
-pub const MAX_STAGES: usize = 50;
+/// The maximum number of stages of a recorded figure.
+const MAX_STAGES: usize = 50;
 
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct SharedFigure {
@@ -43,8 +46,9 @@ impl LinkPayload {
     /// Fails if a newer release has made the figure.
     pub fn decode(bytes: &[u8]) -> Result<Self, OtherRelease> {
         if let Some([version, rest @ ..]) = bytes.strip_prefix(MAGIC) {
-            OtherRelease::check(*version, VERSION..=VERSION)?;
-            if let Ok((figure, recording)) = codec::decode::<(SharedFigure, Vec<u8>)>(rest)
+            OtherRelease::check(*version, VERSION..=SCRIPT_MAGIC[3])?;
+            if *version == VERSION
+                && let Ok((figure, recording)) = codec::decode::<(SharedFigure, Vec<u8>)>(rest)
                 && figure.is_valid()
             {
                 return Ok(Self { figure: Some(figure), recording });
@@ -55,12 +59,6 @@ impl LinkPayload {
 }
 
 impl SharedFigure {
-    /// The payload of a link that shows `recording` as this figure.
-    #[must_use]
-    pub fn encode(&self, recording: &[u8]) -> Vec<u8> {
-        [MAGIC, &[VERSION], &codec::encode(&(self, recording))].concat()
-    }
-
     fn is_valid(&self) -> bool {
         (1..=MAX_STAGES).contains(&self.stages.len())
             && self.stages.is_sorted_by(|earlier, later| earlier.at < later.at)
@@ -91,7 +89,7 @@ mod tests {
 
     #[test]
     fn later_version_is_from_newer_release() {
-        let bytes = [MAGIC, &[VERSION + 1, 0]].concat();
+        let bytes = [MAGIC, &[SCRIPT_MAGIC[3] + 1, 0]].concat();
         assert_eq!(LinkPayload::decode(&bytes), Err(OtherRelease::Newer));
     }
 }

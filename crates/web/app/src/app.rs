@@ -16,6 +16,7 @@ use crate::{
         operations::OperationDialogs,
         playback::PlaybackDialogs,
         presenter::PresenterPage,
+        script::PanelsPage,
         search::SearchDialog,
         settings::SettingsDialogs,
         share::ShareDialog,
@@ -97,6 +98,7 @@ fn Router() -> Html {
         Route::Playground => html! { <PlaygroundPage /> },
         Route::Lesson => html! { <LessonPage /> },
         Route::Figure => html! { <FigurePage /> },
+        Route::Panels => html! { <PanelsPage /> },
         Route::Presenter => html! { <PresenterPage /> },
         Route::Submissions => {
             return html! {

@@ -17,6 +17,8 @@ pub enum Route {
     Figure,
     /// The cluster enlarged for a lecture.
     Presenter,
+    /// The stages of a figure, side by side for printing.
+    Panels,
     /// The instructor's checker for homework.
     Submissions,
 }
@@ -28,6 +30,7 @@ impl Route {
         let setup = &model.session.setup;
         match model.session.displayed() {
             _ if setup.content == Content::Submissions => Self::Submissions,
+            _ if model.script.shows_panels => Self::Panels,
             _ if model.presenter.on => Self::Presenter,
             _ if setup.embed => Self::Figure,
             Displayed::Sandbox(_) | Displayed::Recorded(_) if has_side_panel(model) => Self::Lesson,

@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::ReplayError;
+use crate::{ReplayError, script::ScriptStop};
 
 /// Why a worker did not respond. Each variant has the browser's or the decoder's message.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -24,10 +24,12 @@ pub enum ScriptFailure {
     /// With store workers, a script's actions would arrive too late.
     #[error("scenarios need simulated disks; add disks=simulated to the URL")]
     NeedsSimulatedDisks,
-    /// A line is invalid, timed out, or was rejected by the cluster. The page does not link the
-    /// script's interpreter, so it receives only the message.
+    /// A line is invalid. The page does not link the parser, so it receives only the message.
     #[error("{0}")]
     Line(String),
+    /// A valid line has timed out, or was rejected by the cluster.
+    #[error("{0}")]
+    Stopped(Box<ScriptStop>),
     /// The user did not want to wait for the script.
     #[error("the script was canceled")]
     Canceled,

@@ -24,7 +24,7 @@ pub use teach_types::{
     demo::BUG_DEMOS,
     figure, link,
     scenario::{self, BUILT_IN_SCENARIOS},
-    shared_figure, text_file,
+    script, shared_figure, text_file,
 };
 use types::{
     disk::DiskImage,
@@ -223,11 +223,12 @@ pub enum ReplayJob {
     Judge(Box<submissions::Task>),
     /// Creates a share link to the moment before the last action.
     Undo,
-    /// Like [`ReplayJob::Share`], but also returns the actions, a frame before them, and a frame
-    /// with the result of each.
+    /// Like [`ReplayJob::Share`], but turns the run into a script.
     Figure {
         /// Whether to use the live state instead of the current replay position.
         is_live: bool,
+        /// Whether to use all of the recording, and keep the replay position.
+        is_whole: bool,
     },
     /// Replaces the recording with that of another run, and returns frames spanning the whole run.
     Open(OtherRun),
@@ -296,7 +297,7 @@ pub enum ReplayResult {
     /// [`ToConductor::Watch`] and [`ToConductor::Open`] accept.
     Link(Vec<u8>),
     /// For [`ReplayJob::Figure`].
-    Figure(FigureDraft),
+    Figure(Result<script::FigureDraft, script::NoScript>),
     /// For [`ReplayJob::OnRealDisks`] and [`ReplayJob::Copy`]: the name of the new cluster.
     Saved(ClusterName),
     /// For [`ReplayJob::Copy`], if the browser cannot save it: the copy's recording.
@@ -322,23 +323,18 @@ pub struct Overview {
     pub opening_frame: Option<Frame>,
     /// For a figure, a scenario or a bug demo: its title and its stages, each with its time.
     pub stages: figure::FigureStages,
+    /// For a figure: the frame at each stage that the run has reached.
+    pub stage_frames: Vec<Frame>,
+    /// For a figure: its script and its link.
+    pub script: Option<script::ScriptSource>,
+    /// For a figure: the line that has failed. The run ends and opens there.
+    pub stop: Option<script::ScriptStop>,
     /// The first invariant violation. The last frame has the result of the linearizability check.
     pub violation: Option<Violation>,
     /// For [`OtherRun::Test`]: the outcome.
     pub test: Option<Box<CourseRun>>,
     /// For [`OtherRun::WithoutBug`]: the outcome.
     pub correct_run: Option<Box<lesson::CorrectRun>>,
-}
-
-/// A run that has been divided into the stages of a figure.
-#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
-pub struct FigureDraft {
-    /// The run, as the payload of a share link.
-    pub link: Vec<u8>,
-    /// The frame of each stage, oldest first.
-    pub frames: Vec<Frame>,
-    /// The user's actions, oldest first.
-    pub actions: Vec<TimedAction>,
 }
 
 /// Why a replay job failed. The live run is not affected.

@@ -8,8 +8,9 @@ use frames::{Frame, action::Action};
 use protocol::{
     FromConductor, RequestId, ScriptFailure,
     lesson::{FromLesson, GoalResult},
+    script::ScriptStop,
 };
-use scenario::{Goal, Line, Script, ScriptError, ScriptStep, SyntaxError};
+use scenario::{Goal, Line, Script, ScriptStep, SyntaxError};
 use types::id::StoreId;
 
 /// Maximum number of pending lines.
@@ -20,8 +21,8 @@ const MAX_PENDING_LINES: usize = 20;
 enum LineError {
     #[error(transparent)]
     Syntax(#[from] SyntaxError),
-    #[error(transparent)]
-    Script(#[from] ScriptError),
+    #[error("{0}")]
+    Stopped(Box<ScriptStop>),
     #[error("the cluster is not responding; wait for the ready event")]
     NoFrame,
     #[error("the instruction has no target right now")]
@@ -167,7 +168,7 @@ impl Requests {
                 }
                 Ok(ScriptStep::Advance(_)) => return true,
                 Ok(ScriptStep::Act(_) | ScriptStep::End) => Ok(Vec::new()),
-                Err(error) => Err(error.into()),
+                Err(error) => Err(LineError::Stopped(line.script.explain(&error, frame).into())),
             };
             responses.push(line_response(line.id, result));
             false
@@ -198,7 +199,11 @@ impl Requests {
 }
 
 fn line_response(id: RequestId, result: Result<Vec<Action>, LineError>) -> FromLesson {
-    FromLesson::Line { id, result: result.map_err(|error| ScriptFailure::Line(error.to_string())) }
+    let result = result.map_err(|error| match error {
+        LineError::Stopped(stop) => ScriptFailure::Stopped(stop),
+        error => ScriptFailure::Line(error.to_string()),
+    });
+    FromLesson::Line { id, result }
 }
 
 /// Returns the first of `stores` that is not in the cluster.
@@ -303,7 +308,10 @@ mod tests {
         assert_eq!(waits, []);
         execute(&mut run, "run 301 ms");
         let late = deliver_frame(&mut run, &mut requests);
-        assert!(expect_error_reason(&late).contains("timed out waiting"));
+        let [FromLesson::Line { result: Err(ScriptFailure::Stopped(stop)), .. }] = &late[..] else {
+            panic!("{late:?}");
+        };
+        assert!(stop.to_string().contains("timed out waiting"));
     }
 
     #[test]

@@ -10,7 +10,7 @@ use std::{
 
 use app_logic::{
     Effect, Event, Model, Msg, Preferences,
-    features::lessons::course::COURSE_FILES,
+    features::{lessons::course::COURSE_FILES, script::ScriptMsg},
     model::HistoryEntry,
     run::{setup::Setup, url::is_custom_file},
 };
@@ -24,7 +24,7 @@ use symptoms::Library;
 use teach_worker::LessonWorker;
 use types::codec;
 
-use super::opening::describe_effect;
+use super::{opening::describe_effect, transcript::ENGLISH};
 
 /// The real time between two frames, and between two steps of playback, in milliseconds.
 const STEP_MS: u64 = 100;
@@ -44,6 +44,8 @@ pub(super) struct Browser {
     pub(super) trace: Vec<String>,
     /// What the page gets instead of its cluster, the next time that it opens one.
     pub(super) open_failure: Option<Event>,
+    /// The name and the content of the latest download.
+    pub(super) saved_file: Option<(String, Vec<u8>)>,
     conductor: FakeConductor,
     parked: Option<FakeConductor>,
     lesson: LessonWorker,
@@ -127,6 +129,7 @@ impl Browser {
             tab: Tab::new(""),
             trace: Vec::new(),
             open_failure: None,
+            saved_file: None,
             conductor,
             parked: None,
             lesson: LessonWorker::default(),
@@ -265,6 +268,11 @@ impl Browser {
                 }
                 self.inputs.push_back(Input::ToLesson(*message));
             }
+            Effect::WriteScript(draft) => {
+                let written = ScriptMsg::Written(draft.to_toml(&ENGLISH));
+                self.inputs.push_back(Input::Event(Event::Msg(written.into())));
+            }
+            Effect::Save { name, bytes } => self.saved_file = Some((name, bytes)),
             fetch => self.download(fetch),
         }
     }

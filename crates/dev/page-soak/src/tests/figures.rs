@@ -16,7 +16,7 @@ use app_logic::{
         map::StageMode,
         playback::PlayerMsg,
         regions::RegionMsg,
-        share::{FigureForm, ShareMsg, SharedMoment},
+        share::{ShareMsg, SharedMoment},
         stage::Scene,
     },
     run::setup::Setup,
@@ -239,9 +239,7 @@ fn link_opens_with_the_view_and_selection_of_its_author() {
     author.send(ShareMsg::CreateLink);
     let link = SharedMoment::new(&author.page).expect("the link is ready").url("");
 
-    author.send(ShareMsg::CreateFigure);
-    let form = FigureForm::new(&author.page, &ENGLISH).expect("the figure is drafted");
-    let figure = form.link.expect("the figure has a link").url("");
+    let figure = super::scripts::recorded_figure(&link, &[(1_999_999, "a"), (4_000_000, "b")]);
     let setup = Setup::from_url("", &figure);
     let mut reader = Browser::open(setup);
     reader.send(PlayerMsg::Next);
@@ -280,10 +278,8 @@ fn link_and_figure_report_the_stall_that_their_author_saw() {
 
     author.send(ShareMsg::CreateLink);
     let link = SharedMoment::new(&author.page).expect("the link is ready").url("");
-    author.send(ShareMsg::CreateFigure);
-    let form = FigureForm::new(&author.page, &ENGLISH).expect("the figure is drafted");
-    let figure = form.link.expect("the figure has a link").url("");
     let end = now(&author);
+    let figure = super::scripts::recorded_figure(&link, &[(1_999_999, "a"), (end.get(), "b")]);
 
     let readers = [link, figure].map(|url| {
         let setup = Setup::from_url("", &url);

@@ -11,7 +11,7 @@ use app_logic::{
         embed::{Figure, FullPage},
         playback::{Heading, PlayerMsg},
         settings::LifecycleMsg,
-        share::{FigureForm, ShareMsg, SharedMoment},
+        share::{ShareMsg, SharedMoment},
     },
     run::{Displayed, setup::Setup},
 };
@@ -40,9 +40,10 @@ static FRAGMENTS: LazyLock<Fragments> = LazyLock::new(|| {
     author.wait_ms(200);
     author.send(ShareMsg::CreateLink);
     let run = SharedMoment::new(&author.page).expect("the link is ready").url("");
-    author.send(ShareMsg::CreateFigure);
-    let form = FigureForm::new(&author.page, &ENGLISH).expect("the figure is drafted");
-    Fragments { run, figure: form.link.expect("the figure has a link").url("") }
+    Fragments {
+        figure: super::scripts::recorded_figure(&run, &[(999_999, "a"), (1_200_000, "b")]),
+        run,
+    }
 });
 
 /// `#RUN`, `#FIGURE` and `RECORDING` in `url` stand for valid ones.

@@ -6,11 +6,14 @@ use app_logic::{
         checks::{Report, Severity, Status, ViolationView},
         embed::Figure,
         playback::PlayerMsg,
-        share::{FigureForm, ShareMsg, SharedMoment},
+        script::EditorView,
+        share::{ShareMsg, SharedMoment},
         side_panel::{SidePanelMsg, SidePanelView, Tab},
     },
     run::setup::Setup,
 };
+use mutants::RULE_REGISTRIES;
+use scenario::Scenario;
 use types::time::VirtualTime;
 
 use super::{browser::Browser, transcript::ENGLISH};
@@ -89,9 +92,16 @@ fn links_to_the_run_report() {
         author.send(PlayerMsg::Next);
         author.send(ShareMsg::CreateLink);
         let link = SharedMoment::new(&author.page).expect("the link is ready").url("");
-        author.send(ShareMsg::CreateFigure);
-        let form = FigureForm::new(&author.page, &ENGLISH).expect("the figure is drafted");
-        let figure = form.link.expect("the figure has a link").url("");
+        assert_reported(&open("", &link), case);
+        assert_reported(&open("embed=1", &link), case);
+
+        // A recording has no script, so the page repeats the checks.
+        let scenario = Scenario::read("", &EditorView::new(&author.page).expect("a script").text);
+        let run =
+            scenario::run(&scenario.expect("valid"), RULE_REGISTRIES, |_| ()).expect("it runs");
+        let link = protocol::link::encode_fragment(&run.recording.encode_link());
+        let stages: Vec<_> = run.stages.times.iter().map(|at| (at.get(), "A stage")).collect();
+        let figure = super::scripts::recorded_figure(&link, &stages);
         assert_reported(&open("", &link), case);
         assert_reported(&open("", &figure), case);
         assert_reported(&open("embed=1", &figure), case);

@@ -3,6 +3,7 @@
 //! A condition depends only on [`Frame`]s, including their virtual time, so native tests and the
 //! web UI evaluate it identically.
 
+mod actual;
 mod outdated;
 mod parse;
 mod predicate;
@@ -16,7 +17,10 @@ use types::{
     verdict::Invariant,
 };
 
-pub(crate) use self::predicate::is_leading;
+pub(crate) use self::{
+    actual::{describe_leaders, describe_operation, list_stores},
+    predicate::is_leading,
+};
 use self::{parse::parse_condition, predicate::Predicate, safety::SafetyRecord};
 use crate::parse::{SyntaxError, deserialize_line};
 
@@ -34,6 +38,8 @@ pub struct Condition {
     pub timeout_ms: u64,
     /// The operands of `or`, each with its operands of `and`.
     alternatives: Vec<Vec<Predicate>>,
+    /// The source text of each predicate in `alternatives`.
+    operands: Vec<String>,
 }
 
 impl TryFrom<String> for Condition {

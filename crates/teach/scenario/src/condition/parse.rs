@@ -26,13 +26,28 @@ pub(super) fn parse_condition(source: &str) -> Result<Condition, ParseError> {
         }
         None => (0, text),
     };
-    let alternatives = split_top_level(text, " or ")
+    let operands: Vec<Vec<String>> = split_top_level(text, " or ")
         .into_iter()
-        .map(|operands| {
-            split_top_level(operands, " and ").into_iter().map(parse_predicate).collect()
-        })
+        .map(|all| split_top_level(all, " and ").into_iter().flat_map(for_each_store).collect())
+        .collect();
+    let alternatives = operands
+        .iter()
+        .map(|all| all.iter().map(|operand| parse_predicate(operand)).collect())
         .collect::<Result<_, _>>()?;
-    Ok(Condition { text: source.to_owned(), hold_ms, timeout_ms, alternatives })
+    let operands = operands.concat();
+    Ok(Condition { text: source.to_owned(), hold_ms, timeout_ms, alternatives, operands })
+}
+
+/// Expands `commit(S1 S2) = 3` to one operand for each store.
+fn for_each_store(text: &str) -> Vec<String> {
+    if let Some((name, rest)) = text.split_once('(')
+        && let Some((stores, bound)) = rest.split_once(')')
+        && name.parse::<Field>().is_ok()
+        && parse_stores(stores).is_ok()
+    {
+        return stores.split_whitespace().map(|store| format!("{name}({store}){bound}")).collect();
+    }
+    vec![text.to_owned()]
 }
 
 /// Splits `text` on `word`, except inside parentheses: `op(tea or milk)` is a single predicate.
@@ -56,8 +71,14 @@ fn split_top_level<'a>(text: &'a str, word: &str) -> Vec<&'a str> {
 }
 
 fn parse_predicate(text: &str) -> Result<Predicate, ParseError> {
-    let end = text.find(|ch: char| !ch.is_ascii_lowercase() && ch != '-').unwrap_or(text.len());
+    let end = text.find(|ch: char| ch.is_whitespace() || "(=<>".contains(ch)).unwrap_or(text.len());
     let (name, rest) = text.split_at(end);
+    if name.is_empty() {
+        return Err(ParseError::Expected("an instruction or a condition"));
+    }
+    if name.contains(|ch: char| ch.is_ascii_uppercase()) {
+        return Err(ParseError::Uppercase(name.to_owned()));
+    }
     let (inner, rest) = match rest.strip_prefix('(') {
         Some(rest) => rest.split_once(')').ok_or(ParseError::Expected("a closing parenthesis"))?,
         None => ("", rest),
@@ -99,6 +120,7 @@ fn parse_comparison(name: &str, inner: &str, rest: &str) -> Result<Predicate, Pa
             Predicate::Match { leader, follower, index: right.bound()? }
         }
         "leaders" => Predicate::Leaders(right.bound()?),
+        "leader" => Predicate::RegionLeader(parse_region(inner)?, right.store_set()?),
         "regions" => Predicate::Regions(right.bound()?),
         "held" => Predicate::Held(right.bound()?),
         "version" => Predicate::Version(EpochOwner::parse(inner)?, right.bound()?),

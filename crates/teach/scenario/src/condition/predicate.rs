@@ -26,6 +26,8 @@ pub(super) enum Predicate {
     Leads { stores: Vec<StoreId>, term: Option<Bound> },
     /// Compares the number of running leaders with a bound.
     Leaders(Bound),
+    /// The store that leads a region's latest term, if any.
+    RegionLeader(RegionId, StoreSet),
     /// One of these stores is a candidate or pre-candidate.
     Campaigns(Vec<StoreId>),
     /// All running stores have voted in the latest term, with multiple candidates and no leader.
@@ -137,7 +139,7 @@ pub(super) enum Field {
 }
 
 /// The outcome of an operation as seen by the client.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, EnumString)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, EnumString, strum::IntoStaticStr)]
 #[strum(serialize_all = "lowercase")]
 pub(super) enum OperationOutcome {
     Open,
@@ -159,9 +161,10 @@ impl Predicate {
             | Self::Down(stores)
             | Self::Up(stores)
             | Self::Stopped(stores) => stores.clone(),
-            Self::Disks { stores: set, .. } | Self::Members(_, set) | Self::Peers(set) => {
-                set.stores.iter().copied().collect()
-            }
+            Self::Disks { stores: set, .. }
+            | Self::RegionLeader(_, set)
+            | Self::Members(_, set)
+            | Self::Peers(set) => set.stores.iter().copied().collect(),
             Self::Partition(groups) => groups.concat(),
             Self::Match { leader, follower, .. } => vec![*leader, *follower],
             Self::Sends { from, to } => vec![*from, *to],
@@ -189,6 +192,8 @@ impl Predicate {
                 .filter(|leader| stores.contains(&leader.id))
                 .any(|leader| term.is_none_or(|term| term.is_satisfied_by(leader.term.get()))),
             Self::Leaders(bound) => bound.is_satisfied_by(leaders(frame).count() as u64),
+            Self::RegionLeader(id, stores) => find_region(frame, *id)
+                .is_some_and(|found| stores.is_satisfied_by(found.leader.into_iter())),
             Self::Campaigns(stores) => running_stores(frame)
                 .filter(|store| stores.contains(&store.id))
                 .any(|store| matches!(store.role, Role::Candidate | Role::PreCandidate)),
@@ -251,7 +256,7 @@ impl Predicate {
 }
 
 impl Field {
-    const fn value_in(self, store: &StoreFrame) -> u64 {
+    pub(super) const fn value_in(self, store: &StoreFrame) -> u64 {
         match self {
             Self::Term => store.term.get(),
             Self::Commit => store.commit.get(),
@@ -264,11 +269,11 @@ impl Field {
     }
 }
 
-fn find_store(frame: &Frame, id: StoreId) -> Option<&StoreFrame> {
+pub(super) fn find_store(frame: &Frame, id: StoreId) -> Option<&StoreFrame> {
     frame.stores.iter().find(|store| store.id == id)
 }
 
-fn find_region(frame: &Frame, id: RegionId) -> Option<&RegionFrame> {
+pub(super) fn find_region(frame: &Frame, id: RegionId) -> Option<&RegionFrame> {
     frame.regions.iter().find(|found| found.region.id == id)
 }
 
@@ -281,11 +286,11 @@ fn running_stores(frame: &Frame) -> impl Iterator<Item = &StoreFrame> {
     frame.stores.iter().filter(|store| is_running(store))
 }
 
-fn leaders(frame: &Frame) -> impl Iterator<Item = &StoreFrame> {
+pub(super) fn leaders(frame: &Frame) -> impl Iterator<Item = &StoreFrame> {
     frame.stores.iter().filter(|store| is_leading(store))
 }
 
-fn match_index(frame: &Frame, leader: StoreId, follower: StoreId) -> Option<u64> {
+pub(super) fn match_index(frame: &Frame, leader: StoreId, follower: StoreId) -> Option<u64> {
     let progress = &find_store(frame, leader)?.progress;
     let (_, matched, _) = progress.iter().find(|(store, ..)| *store == follower)?;
     Some(matched.get())
@@ -300,7 +305,7 @@ pub(super) fn sort_partition_groups(mut groups: Vec<Vec<StoreId>>) -> Vec<Vec<St
     groups
 }
 
-const fn is_running(store: &StoreFrame) -> bool {
+pub(super) const fn is_running(store: &StoreFrame) -> bool {
     matches!(store.status, ProcessStatus::Up | ProcessStatus::Late)
 }
 
@@ -313,16 +318,16 @@ const fn is_stopped(store: &StoreFrame) -> bool {
     matches!(store.status, ProcessStatus::Stopped(_))
 }
 
-fn is_down(store: &StoreFrame) -> bool {
+pub(super) fn is_down(store: &StoreFrame) -> bool {
     store.status == ProcessStatus::Crashed || is_stopped(store)
 }
 
-fn is_held(message: &MessageFrame) -> bool {
+pub(super) fn is_held(message: &MessageFrame) -> bool {
     message.held.is_some_and(|held| held.by == HoldReason::User)
 }
 
 /// Returns whether the store has persisted the entry with this index and term.
-fn has_persisted_entry(store: &StoreFrame, index: u64, term: u64) -> bool {
+pub(super) fn has_persisted_entry(store: &StoreFrame, index: u64, term: u64) -> bool {
     store.durable.get() >= index
         && store.entries.iter().any(|entry| entry.index.get() == index && entry.term.get() == term)
 }
@@ -348,7 +353,7 @@ fn is_same_log(left: &StoreFrame, right: &StoreFrame) -> bool {
 }
 
 /// Returns the latest write of `value`.
-fn latest_write<'a>(frame: &'a Frame, value: &str) -> Option<&'a OperationFrame> {
+pub(super) fn latest_write<'a>(frame: &'a Frame, value: &str) -> Option<&'a OperationFrame> {
     frame.operations.iter().rfind(|operation| match &operation.command {
         Command::Put { value: written, .. }
         | Command::Append { value: written, .. }
@@ -358,14 +363,14 @@ fn latest_write<'a>(frame: &'a Frame, value: &str) -> Option<&'a OperationFrame>
 }
 
 /// Returns the latest read of `key`.
-fn latest_read<'a>(frame: &'a Frame, key: &str) -> Option<&'a OperationFrame> {
+pub(super) fn latest_read<'a>(frame: &'a Frame, key: &str) -> Option<&'a OperationFrame> {
     frame.operations.iter().rfind(|operation| match &*operation.command.plain() {
         Command::Get { key: read, .. } => read == key,
         _ => false,
     })
 }
 
-const fn operation_outcome(state: &OperationState) -> OperationOutcome {
+pub(super) const fn operation_outcome(state: &OperationState) -> OperationOutcome {
     match state {
         OperationState::Open => OperationOutcome::Open,
         OperationState::Done {

@@ -5,7 +5,7 @@ mod parse;
 mod task;
 
 use frames::{
-    Frame,
+    Frame, RegionFrame,
     action::{Action, MessageAction},
 };
 use serde::{Deserialize, Deserializer};
@@ -13,16 +13,19 @@ use types::{
     id::{RegionId, StoreId},
     link::LinkPlan,
     scheduler::{OperatorRequest, OperatorStep},
-    store::{AdminCommand, AdminRequest, Command},
+    store::{AdminCommand, AdminRequest, Command, Region},
     time::{ClockRate, US_PER_MS},
     view::CrashMoment,
 };
 
-use self::parse::parse_verb;
+use self::parse::{parse_verb, split_region};
 use crate::{
     condition::{Condition, is_leading},
-    parse::{SyntaxError, deserialize_line, parse_duration_us},
+    parse::{ParseError, SyntaxError, deserialize_line, parse_duration_us},
 };
+
+/// The most terms by which one `campaign` may advance a store.
+const MAX_CAMPAIGNS: usize = 1_000;
 
 /// One line of a script.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -41,6 +44,8 @@ pub struct Instruction {
     /// The source text.
     pub text: String,
     verb: Verb,
+    /// The region after `in`, or `None` for the displayed one.
+    region: Option<RegionId>,
 }
 
 /// An instruction keyword, paired with a function that builds its action for a given store.
@@ -78,6 +83,12 @@ enum Verb {
     Act(Vec<Action>),
     /// Send a command for the displayed region to a store.
     Admin { store: StoreId, command: AdminCommand },
+    /// Start as many elections as the store needs to reach this term.
+    CampaignFor { store: StoreId, term: u64 },
+    /// Send a snapshot to `to`, from the given store or else from the region's leader.
+    Snapshot { to: StoreId, via: Option<StoreId> },
+    /// Ask the scheduler to move a replica.
+    Move { from: StoreId, to: StoreId },
     /// Transfer leadership. The request is sent to `via` if it is given, and to `to` otherwise.
     Transfer { to: StoreId, via: Option<StoreId> },
     /// Submit a client command, optionally via one of these stores (see `submit_action`).
@@ -125,17 +136,29 @@ impl TryFrom<String> for Line {
     type Error = SyntaxError;
 
     fn try_from(text: String) -> Result<Self, SyntaxError> {
-        let invalid = |problem| SyntaxError::new(&text, problem);
+        let text = text.trim();
+        let invalid = |problem| SyntaxError::new(text, problem);
         if let Some(time) = text.strip_prefix("run ") {
             return parse_duration_us(time).map(Self::Run).map_err(invalid);
         }
-        if let Some(verb) = parse_verb(&text).map_err(invalid)? {
-            return Ok(Self::Do(Instruction { text, verb }));
+        let (instruction, region) = split_region(text);
+        if let Some(verb) = parse_verb(instruction).map_err(invalid)? {
+            return Ok(Self::Do(Instruction { text: text.to_owned(), verb, region }));
         }
         text.split("; ")
-            .map(|condition| Condition::try_from(condition.to_owned()))
+            .map(|condition| Condition::try_from(condition.to_owned()).map_err(name_instruction))
             .collect::<Result<_, _>>()
             .map(Self::Wait)
+    }
+}
+
+/// Corrects the error for an instruction that was taken for a condition, such as `heal S1`.
+fn name_instruction(error: SyntaxError) -> SyntaxError {
+    match error.problem {
+        ParseError::UnknownKeyword(name) if name == "run" || parse_verb(&name) != Ok(None) => {
+            SyntaxError { problem: ParseError::MisplacedInstruction(name), ..error }
+        }
+        _ => error,
     }
 }
 
@@ -192,11 +215,15 @@ impl Verb {
         match self {
             Self::Act(actions) => actions.iter().flat_map(referenced_stores).collect(),
             Self::Submit { via, .. } => via.clone(),
-            Self::Admin { store, .. } => vec![*store],
-            Self::Transfer { to, via } => std::iter::once(*to).chain(*via).collect(),
+            Self::Admin { store, .. } | Self::CampaignFor { store, .. } => vec![*store],
+            Self::Transfer { to, via } | Self::Snapshot { to, via } => {
+                std::iter::once(*to).chain(*via).collect()
+            }
             Self::ChangeVoters { voters, via, .. } => voters.iter().copied().chain(*via).collect(),
             Self::AddPeer { store, via } | Self::RemovePeer { store, via } => vec![*store, *via],
-            Self::Messages { from, to, .. } | Self::Clog { from, to, .. } => vec![*from, *to],
+            Self::Messages { from, to, .. }
+            | Self::Clog { from, to, .. }
+            | Self::Move { from, to } => vec![*from, *to],
             Self::Link { links, .. } => links.iter().flat_map(|(from, to)| [*from, *to]).collect(),
             Self::Split { .. } => Vec::new(),
         }
@@ -231,13 +258,17 @@ impl Instruction {
     /// flight.
     #[must_use]
     pub fn actions(&self, frame: &Frame) -> Vec<Action> {
-        self.verb.resolve(frame).unwrap_or_default()
+        let region = match self.region {
+            Some(id) => find_region(frame, id).map(|found| &found.region),
+            None => Some(&frame.region),
+        };
+        region.and_then(|region| self.verb.resolve(frame, region)).unwrap_or_default()
     }
 }
 
 impl Verb {
-    fn resolve(&self, frame: &Frame) -> Option<Vec<Action>> {
-        let region = frame.region.id;
+    fn resolve(&self, frame: &Frame, target: &Region) -> Option<Vec<Action>> {
+        let region = target.id;
         let action = match *self {
             Self::Act(ref actions) => return Some(actions.clone()),
             Self::Link { ref links, ref overrides } => {
@@ -247,11 +278,21 @@ impl Verb {
                 return Some(message_actions(frame, action, from, to));
             }
             Self::Admin { store, ref command } => admin_action(store, region, command.clone()),
+            Self::CampaignFor { store, term } => {
+                return campaign_actions(frame, region, store, term);
+            }
+            Self::Snapshot { to, via } => {
+                let command = AdminCommand::SendSnapshot { to: target.peer_on(to)?.id };
+                admin_action(via.or(find_region(frame, region)?.leader)?, region, command)
+            }
+            Self::Move { from, to } => {
+                operator_action(OperatorRequest::MovePeer { region, from, to })
+            }
             Self::Transfer { to, via: Some(StoreId::SCHEDULER) } => {
                 operator_action(OperatorRequest::TransferLeader { region, to })
             }
             Self::Transfer { to, via } => {
-                let command = AdminCommand::TransferLeader { to: frame.region.peer_on(to)?.id };
+                let command = AdminCommand::TransferLeader { to: target.peer_on(to)?.id };
                 admin_action(via.unwrap_or(to), region, command)
             }
             Self::Submit { ref command, ref via } => submit_action(frame, command.clone(), via)?,
@@ -268,11 +309,11 @@ impl Verb {
                 operator_action(OperatorRequest::RemovePeer { region, store })
             }
             Self::RemovePeer { store, via } => {
-                let peer = frame.region.peer_on(store)?;
+                let peer = target.peer_on(store)?;
                 admin_action(via, region, AdminCommand::Step(OperatorStep::RemovePeer { peer }))
             }
             Self::ChangeVoters { region, ref voters, via } => {
-                let known = frame.regions.iter().find(|known| known.region.id == region)?;
+                let known = find_region(frame, region)?;
                 let command = AdminCommand::ChangeVoters { voters: voters.clone() };
                 admin_action(via.or(known.leader)?, region, command)
             }
@@ -280,6 +321,23 @@ impl Verb {
         };
         Some(vec![action])
     }
+}
+
+pub(crate) fn find_region(frame: &Frame, id: RegionId) -> Option<&RegionFrame> {
+    frame.regions.iter().find(|known| known.region.id == id)
+}
+
+/// Frames have the terms of the displayed region only.
+fn campaign_actions(
+    frame: &Frame,
+    region: RegionId,
+    store: StoreId,
+    term: u64,
+) -> Option<Vec<Action>> {
+    let current = frame.stores.iter().find(|known| known.id == store)?.term.get();
+    let count = usize::try_from(term.checked_sub(current)?).ok()?;
+    (region == frame.region.id && count <= MAX_CAMPAIGNS)
+        .then(|| vec![admin_action(store, region, AdminCommand::Campaign); count])
 }
 
 const fn admin_action(store: StoreId, region: RegionId, command: AdminCommand) -> Action {

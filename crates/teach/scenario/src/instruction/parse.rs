@@ -5,7 +5,7 @@ use frames::{
     workload::{WORKLOAD_PARAMETERS, Workload},
 };
 use types::{
-    id::StoreId,
+    id::{RegionId, StoreId},
     replica_read::Consistency,
     scheduler::{OperatorRequest, OperatorStep},
     store::{AdminCommand, Command},
@@ -17,6 +17,21 @@ use crate::parse::{
     parse_store, parse_stores,
 };
 
+/// The instructions that act on the displayed region, unless they name another one.
+const REGION_VERBS: [&str; 8] =
+    ["add", "campaign", "compact", "move", "remove", "snapshot", "split", "transfer"];
+
+/// Splits an optional `in R2` off the end of an instruction.
+pub(super) fn split_region(text: &str) -> (&str, Option<RegionId>) {
+    if text.split(' ').next().is_some_and(|name| REGION_VERBS.contains(&name))
+        && let Some((instruction, region)) = text.rsplit_once(" in ")
+        && let Ok(region) = parse_region(region)
+    {
+        return (instruction, Some(region));
+    }
+    (text, None)
+}
+
 /// Parses an instruction. Returns `None` if the line does not start with an instruction keyword.
 pub(super) fn parse_verb(text: &str) -> Result<Option<Verb>, ParseError> {
     let (name, rest) = text.split_once(' ').unwrap_or((text, ""));
@@ -24,7 +39,16 @@ pub(super) fn parse_verb(text: &str) -> Result<Option<Verb>, ParseError> {
         return for_each_store(rest, action).map(Some);
     }
     Ok(Some(match name {
-        "campaign" => Verb::Admin { store: parse_store(rest)?, command: AdminCommand::Campaign },
+        "campaign" => parse_campaign(rest)?,
+        "snapshot" => {
+            let (to, via) = split_via(rest)?;
+            Verb::Snapshot { to: parse_store(to)?, via }
+        }
+        "move" => {
+            let (from, to) =
+                rest.split_once(" to ").ok_or(ParseError::Expected("move S1 to S4"))?;
+            Verb::Move { from: parse_store(from)?, to: parse_store(to)? }
+        }
         "transfer" => {
             let (to, via) = split_via(rest)?;
             Verb::Transfer { to: parse_store(to)?, via }
@@ -70,6 +94,16 @@ pub(super) fn parse_verb(text: &str) -> Result<Option<Verb>, ParseError> {
         }
         _ => return Ok(None),
     }))
+}
+
+/// Parses `S1` or `S1 for term 4`.
+fn parse_campaign(text: &str) -> Result<Verb, ParseError> {
+    Ok(match text.split_once(" for term ") {
+        Some((store, term)) => {
+            Verb::CampaignFor { store: parse_store(store)?, term: parse_number(term)? }
+        }
+        None => Verb::Admin { store: parse_store(text)?, command: AdminCommand::Campaign },
+    })
 }
 
 /// Parses a list of stores, and builds one action for each.

@@ -26,7 +26,8 @@ impl Verb {
                 [action] => task_for_action(action)?,
                 _ => return None,
             },
-            Self::Admin { store, command: AdminCommand::Campaign } => Task::Campaign(store),
+            Self::Admin { store, command: AdminCommand::Campaign }
+            | Self::CampaignFor { store, .. } => Task::Campaign(store),
             Self::Submit { ref command, ref via } => {
                 Task::Submit { command: command.clone(), via: via.clone() }
             }

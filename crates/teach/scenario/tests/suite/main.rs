@@ -4,6 +4,7 @@
 #[macro_use(test)]
 extern crate wasm_test as wasm_bindgen_test;
 
+mod authoring;
 mod bugs;
 mod bugs_without_demo;
 mod course;

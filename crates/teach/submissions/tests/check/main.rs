@@ -119,6 +119,22 @@ fn solution_ignores_actions_after_goal_is_reached() {
 }
 
 #[test]
+fn link_with_a_script_is_an_assignment() {
+    let link = scenario::source::describe(CHALLENGE).link;
+    let url = format!("https://your.host/?cluster=challenge{link}");
+    for assignment in [format!("<raft-playground link='{url}' stage='a'>"), url] {
+        let task = task_from_embed(&assignment);
+        let played =
+            expect_played(check_recording(&task, &record_student_run(CHALLENGE, &SOLUTION)));
+        assert_eq!(played.ending, Ending::Reached);
+
+        let edited = CHALLENGE.replace(r#""run 100.5 ms""#, r#""transfer S2 via S1", "leads(S2)""#);
+        let verdict = check_recording(&task, &record_student_run(&edited, &["run 1 s"]));
+        assert!(matches!(verdict, LinkVerdict::Refused(_)), "{verdict:?}");
+    }
+}
+
+#[test]
 fn failed_run_reports_unmet_or_violated_conditions() {
     let idle = expect_played(check_against_default_challenge(&record_student_run(
         CHALLENGE,

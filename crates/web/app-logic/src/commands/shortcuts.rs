@@ -13,6 +13,7 @@ use crate::{
         playback::PlayerMsg,
         presenter::PresenterMsg,
         regions::RegionMsg,
+        script::{self, ScriptMsg},
         stage::{MessageMsg, Tool},
     },
 };
@@ -69,6 +70,12 @@ pub fn msg_for_key(press: &KeyPress, page: &Page) -> Option<Msg> {
     // Ignore auto-repeat, except for Alt shortcuts and the keys that step forward and back.
     if press.held && !press.alt && !matches!(press.key.as_str(), "." | ",") {
         return None;
+    }
+    if page.script.shows_panels {
+        return (press.key == "Escape").then(|| ScriptMsg::ShowPanels(false).into());
+    }
+    if press.modified && !press.alt && press.key == "p" && script::is_printable(&page.session) {
+        return Some(ScriptMsg::ShowPanels(true).into());
     }
     let is_plain = !press.modified && press.focus != Focus::Text && page.overlay.is_none();
     // A presentation remote sends either pair.

@@ -26,6 +26,7 @@ pub mod playback;
 pub mod presenter;
 pub mod regions;
 pub(crate) mod request;
+pub mod script;
 pub mod search;
 pub mod settings;
 pub mod share;

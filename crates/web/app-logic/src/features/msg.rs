@@ -20,6 +20,7 @@ use crate::{
         playback::{PlaybackMsg, PlayerMsg},
         presenter::PresenterMsg,
         regions::RegionMsg,
+        script::ScriptMsg,
         search::SearchMsg,
         settings::{AppearanceMsg, LifecycleMsg, SettingsMsg},
         share::ShareMsg,
@@ -97,6 +98,8 @@ pub enum Msg {
 
     /// Shares or exports the displayed run.
     Share(ShareMsg),
+    /// Edits, runs or prints the script of a figure or a challenge.
+    Script(ScriptMsg),
     /// An action in the symptom finder.
     Finder(FinderMsg),
     /// An action in the lesson list or the open lesson.
@@ -173,6 +176,7 @@ msg_from! {
     Appearance: AppearanceMsg;
     Bug: BugMsg;
     Share: ShareMsg;
+    Script: ScriptMsg;
     Presenter: PresenterMsg;
     Finder: FinderMsg;
     Lesson: LessonMsg;

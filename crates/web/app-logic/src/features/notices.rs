@@ -31,6 +31,8 @@ pub fn describe_page_notice(notice: &PageNotice) -> Vec<Message> {
         PageNotice::Unreadable(reason) => with_reason(key!("notice-unreadable"), reason),
         PageNotice::NotAllowed => message!("notice-not-allowed"),
         PageNotice::Crashed(store, moment) => store_message(crash_notice_key(*moment), *store),
+        PageNotice::Stopped(stop) => return super::script::describe_stop(stop),
+        PageNotice::ScriptTooLong => message!("share-script-too-long"),
         PageNotice::TooLong => message!("notice-too-long"),
         PageNotice::NoRecording(ReplayError::OtherRelease(release))
         | PageNotice::NoMoment(ReplayError::OtherRelease(release)) => {

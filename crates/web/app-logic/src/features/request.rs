@@ -18,7 +18,10 @@ use types::{
 
 use crate::{
     Effect, Msg, Overlay,
-    features::settings::appearance::{Lang, Theme},
+    features::{
+        script::Draft,
+        settings::appearance::{Lang, Theme},
+    },
     run::{Session, Source, Waypoint, notices::PageNotice, queries::Purpose},
 };
 
@@ -76,6 +79,8 @@ pub(crate) enum Request {
     SetVisible(bool),
     /// Asks for a link on behalf of the host page, to this time or else to the displayed one.
     HostLink(RequestId, Option<VirtualTime>),
+    /// Saves the draft of a script under this key, or removes it.
+    SaveDraft(String, Option<Draft>),
     /// Updates the language and the theme in the URL, if it names them.
     UrlAppearance(Lang, Theme),
 }

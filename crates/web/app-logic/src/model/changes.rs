@@ -40,7 +40,6 @@ impl Model {
             }
             SessionChange::Run => {
                 self.request(BugMsg::RunChanged);
-                self.request(ShareMsg::RunChanged);
                 self.request(StageMsg::Reset);
                 self.on_change(SessionChange::Live);
             }
@@ -78,6 +77,8 @@ impl Model {
                 self.request(InspectorMsg::Poll);
                 self.request(HostMsg::Advanced);
             }
+            // An author steps through the stages beside their script.
+            SessionChange::Panel(_) if self.side_panel.tab == Some(Tab::Script) => {}
             SessionChange::Panel(panel) => self
                 .requests
                 .extend(Tab::of_panel(panel).map(|tab| SidePanelMsg::Reveal(tab).into())),

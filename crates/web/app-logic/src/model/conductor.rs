@@ -22,6 +22,7 @@ use crate::{
         presenter::PresenterMsg,
         regions::RegionMsg,
         request::Request,
+        script::ScriptDraft,
         settings::SettingsMsg,
         share::ShareMsg,
         side_panel::{SidePanelMsg, Tab},
@@ -220,7 +221,10 @@ impl Model {
             }
             Ok(ReplayResult::Overview(overview)) => session.on_run_opened(Ok(overview)),
             Ok(ReplayResult::Link(link)) => self.on_link(purpose, link),
-            Ok(ReplayResult::Figure(draft)) => self.request(ShareMsg::Drafted(draft)),
+            Ok(ReplayResult::Figure(draft)) => {
+                let draft = draft.map(|draft| Box::new(ScriptDraft::new(draft, self)));
+                self.request(ShareMsg::Drafted(draft));
+            }
             Ok(ReplayResult::Saved(cluster)) => self.open_copy(&cluster, purpose),
             Ok(ReplayResult::UnsavedCopy(recording)) => {
                 self.open_copy(&known_name(UNSAVED_COPY), purpose);

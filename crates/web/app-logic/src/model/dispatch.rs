@@ -67,6 +67,7 @@ impl Model {
             Msg::Stage(msg) => page.stage.update(msg, context, requests),
             Msg::Presenter(msg) => page.presenter.update(msg, context, requests),
             Msg::Region(msg) => page.regions.update(msg, context, requests),
+            Msg::Script(msg) => page.script.update(msg, &page.memory, context, requests),
             Msg::Search(msg) => page.search.update(msg, context, requests),
             Msg::Share(msg) => page.share.update(msg, context, requests),
             Msg::SidePanel(msg) => page.side_panel.update(msg, context, requests),

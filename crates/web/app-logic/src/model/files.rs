@@ -10,6 +10,7 @@ use crate::{
         challenges::shows_challenge,
         lessons::{LessonMsg, course::CourseMsg},
         playback::PlayerMsg,
+        script::{self, ScriptMsg},
         search::SearchMsg,
     },
     run::{
@@ -54,9 +55,10 @@ impl Model {
     pub(super) fn on_file_read(&mut self, result: Result<ScenarioFile, String>) {
         let session = &mut self.page.session;
         session.queries.discard(&Purpose::File);
-        let file = result.map_err(|reason| session.notify(PageNotice::File(reason))).ok();
-        if session.opening == Opening::Fetching && session.phase == Phase::Opening {
-            opening::on_file(session, file);
+        let is_origin = session.opening == Opening::Fetching && session.phase == Phase::Opening;
+        let file = result.map_err(|reason| self.request(ScriptMsg::Refused(reason))).ok();
+        if is_origin {
+            opening::on_file(&mut self.page.session, file);
             if shows_challenge(self) && !self.session.setup.embed {
                 // The index names the next challenge.
                 self.request(LessonMsg::FetchIndex);
@@ -68,18 +70,24 @@ impl Model {
 
     /// Plays a scenario. A lesson or a challenge needs a cluster of its own.
     fn show_file(&mut self, file: ScenarioFile) {
+        // The user's own script has no URL but its link.
+        let own_link = file.source.as_ref().filter(|_| file.address.is_none()).map(|own| &own.link);
+        if let Some(link) = own_link {
+            self.page.session.deferred.stage = script::stage_to_keep(self, &file);
+            self.request(ScriptMsg::Accepted { link: link.clone(), text: file.text.clone() });
+        }
         let session = &mut self.page.session;
         // A goal in the URL belongs to the file in the URL.
         let goal = session.goal.take_if(|_| file.address.is_some());
         if file.script.is_some() && file.goal.is_none() && goal.is_none() {
             return self.request(PlayerMsg::Open(OtherRun::Scenario(file.text)));
         }
-        let address = file.address.as_deref().unwrap_or(LOCAL_FILE_URL);
+        let address = file.address.as_ref().or(own_link).map_or(LOCAL_FILE_URL, String::as_str);
         let url = match file.script {
             Some(_) => session.address.without_challenge().challenge_url(address, goal.as_deref()),
             None => session.address.lesson_url(Some(address)),
         };
-        if file.address.is_none() {
+        if address == LOCAL_FILE_URL {
             // All local files have the same address.
             self.forget(work_key(&RunId::Lesson(LOCAL_FILE_URL.to_owned())));
             self.request(Effect::StoreFile(file.text));

@@ -31,6 +31,7 @@ fn challenge_file() -> ScenarioFile {
         caption: None,
         goal: Some("leads(S2)".to_owned()),
         challenge: None,
+        source: None,
         allowed: Some(vec![Permission::Crash]),
         script: Some(ScenarioScript {
             settings: Settings { stores: 3, election_ticks: 999, ..Settings::default() },

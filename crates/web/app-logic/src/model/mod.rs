@@ -12,6 +12,7 @@ mod home_tests;
 mod lifecycle;
 mod moves;
 mod navigation;
+mod panels;
 mod perform;
 mod saved;
 #[cfg(test)]
@@ -23,7 +24,7 @@ mod workers;
 
 use std::ops::Deref;
 
-pub use self::navigation::HistoryEntry;
+pub use self::{navigation::HistoryEntry, panels::PrintedPanel};
 use crate::{
     Effect, Event, Page,
     features::{
@@ -33,6 +34,7 @@ use crate::{
         inspector::InspectorMsg,
         map::StageMode,
         request::Request,
+        script::ScriptMsg,
         settings::{LifecycleMsg, appearance::Appearance},
     },
     model::{moves::Autosave, navigation::Navigation, view::Views},
@@ -85,6 +87,7 @@ impl Model {
         self.drain_requests();
         self.finish_restoring();
         self.request(ChallengeMsg::Sync);
+        self.request(ScriptMsg::Sync);
         self.request(HostMsg::Sync);
         self.drain_requests();
         let shows_map = StageMode::shown(self) == StageMode::Map;

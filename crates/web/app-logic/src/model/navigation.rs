@@ -103,6 +103,7 @@ impl Model {
         session.goal = target.goal;
         session.deferred.run = target.deferred.run;
         session.deferred.at = target.deferred.at;
+        session.deferred.stage = target.deferred.stage;
         session.deferred.view = target.deferred.view;
         // Those are about the previous URL.
         session.notices.retain(|notice| !matches!(notice.what, PageNotice::Value(_)));

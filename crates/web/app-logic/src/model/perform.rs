@@ -50,6 +50,8 @@ impl Model {
             Request::StayPaused => session.set_resumes(false),
             Request::SetVisible(is_visible) => session.set_visible(is_visible),
             Request::HostLink(id, at) => session.request_host_link(id, at),
+            Request::SaveDraft(key, Some(draft)) => self.remember(key, &draft),
+            Request::SaveDraft(key, None) => self.forget(key),
             Request::UrlAppearance(lang, theme) => session.update_url_appearance(lang, theme),
         }
     }

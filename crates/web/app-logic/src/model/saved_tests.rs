@@ -393,7 +393,7 @@ fn challenge_restarts_and_keeps_a_run_that_it_cannot_replay() {
 #[test]
 fn stored_work_is_unchanged() {
     let schema = format_schema::Schema::default().with::<SavedMoves>().with::<Progress>();
-    schema.assert_unchanged("work", WORK_VERSION);
+    schema.with::<crate::features::script::Draft>().assert_unchanged("work", WORK_VERSION);
     // Users have these keys in their browsers, so they must never change.
     let challenge = start_challenge(&Memory::default(), SCRIPT).session.id.clone();
     assert_eq!(

@@ -246,7 +246,7 @@ impl Model {
         };
         let route = self.navigation.route_to(&shown.key.id);
         let is_new_quiz = route == Route::Page && self.bugs.is_guessing(session);
-        if session.setup.embed || route == Route::Link || is_new_quiz {
+        if session.setup.embed || route == Route::Link || is_new_quiz || self.script.is_opening() {
             return;
         }
         let Some(mut view) = self.saved_view(&shown.key.id, route) else {

@@ -1,6 +1,9 @@
 //! What a URL asks the page to open. It is decided once, when the URL is parsed.
 
-use protocol::{BUILT_IN_SCENARIOS, OtherRun, challenge::address_of_name};
+use protocol::{
+    BUILT_IN_SCENARIOS, OtherRun, challenge::address_of_name, link::encode_fragment,
+    shared_figure::SCRIPT_MAGIC,
+};
 
 use crate::{
     run::{setup::Setup, url::is_custom_file},
@@ -55,7 +58,7 @@ pub enum NamedRun {
     Test(String),
     /// The demo of the injected bug with this name.
     Bug(String),
-    /// The file at this URL. It may turn out to be a lesson or a challenge.
+    /// The file at this URL, or [in this fragment](crate::run::url::is_script_link). It may turn out to be a lesson or a challenge.
     File(String),
     /// The recording at this URL.
     Recording(String),
@@ -104,7 +107,9 @@ impl Setup {
     /// Decides on the content once all parameters are known. `link` is from the URL's fragment.
     pub(super) fn select_content(&mut self, link: Option<Vec<u8>>) {
         let is_challenge = !self.embed && self.address.named.as_str() == CHALLENGE_CLUSTER;
-        if !is_challenge && let Some(payload) = link {
+        if let Some(script) = link.as_ref().filter(|payload| payload.starts_with(SCRIPT_MAGIC)) {
+            self.run = Some(NamedRun::File(encode_fragment(script)));
+        } else if !is_challenge && let Some(payload) = link {
             self.run = Some(NamedRun::Run(OtherRun::Recording(payload)));
         }
         // An embed or a challenge has exactly one run, so that run is its content.

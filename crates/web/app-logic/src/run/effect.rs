@@ -7,7 +7,10 @@ use protocol::{
 };
 use symptoms::Question;
 
-use crate::run::{notices::PageNotice, theme::Theme};
+use crate::{
+    features::script::ScriptDraft,
+    run::{notices::PageNotice, theme::Theme},
+};
 
 /// A side effect for the page to perform.
 #[derive(Debug, Clone, PartialEq)]
@@ -74,6 +77,8 @@ pub enum Effect {
     /// Save the text of a file in local storage, to be loaded as
     /// [`LOCAL_FILE_URL`](crate::run::url::LOCAL_FILE_URL).
     StoreFile(String),
+    /// Write the script in the user's language, and send it back as `ScriptMsg::Written`.
+    WriteScript(Box<ScriptDraft>),
     /// Replace the page's URL without reloading.
     ReplaceUrl(String),
     /// Save a file.

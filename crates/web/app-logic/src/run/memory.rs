@@ -38,6 +38,11 @@ pub(crate) fn work_key(run: &RunId) -> String {
     format!("work-{WORK_VERSION} {run}")
 }
 
+/// The key of the draft of the script with this link.
+pub(crate) fn draft_key(link: &str) -> String {
+    format!("work-{WORK_VERSION} draft {:016x}", codec::hash(link.as_bytes()))
+}
+
 /// The key of something that lasts as long as the tab.
 pub(crate) fn tab_key(name: &str) -> String {
     format!("tab {name}")

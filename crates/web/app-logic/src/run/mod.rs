@@ -6,7 +6,7 @@
 use std::rc::Rc;
 
 use frames::{Frame, permission::Permission};
-use protocol::{ToConductor, figure::Panel, scenario::ScenarioFile};
+use protocol::{ToConductor, figure::Panel, scenario::ScenarioFile, script::ScriptStop};
 use types::{id::StoreId, verdict::Violation};
 
 use crate::{
@@ -146,6 +146,8 @@ pub struct Session {
     pub opening: Opening,
     /// The custom scenario file that the origin comes from.
     pub(crate) file: Option<Rc<ScenarioFile>>,
+    /// The line at which the script of the origin has failed.
+    pub(crate) stop: Option<ScriptStop>,
     pub(crate) resumed: Option<Resumed>,
     pub(crate) deferred: Deferred,
     /// The conditions of the challenge, from the URL or its file. They are dropped if the run that
@@ -176,8 +178,8 @@ impl Session {
     /// The session of a page that has just loaded.
     pub fn new(setup: Setup) -> Self {
         let Setup { content, run, goal, embed, address, errors, options, .. } = setup.clone();
-        let Options { at, region, view, .. } = options;
-        let deferred = Deferred { run, at, view, region, ..Deferred::default() };
+        let Options { at, region, view, stage, .. } = options;
+        let deferred = Deferred { run, at, stage, view, region, ..Deferred::default() };
         let mut session = Self { setup: setup.into(), address, goal, deferred, ..Self::default() };
         session.origin = Origin::of_url(&session);
         if !embed && matches!(content, Content::Lesson(_) | Content::Challenge(_) | Content::Copy) {

@@ -47,6 +47,10 @@ pub enum PageNotice {
     Value(SetupError),
     /// A request from the host page was rejected for this reason.
     Host(String),
+    /// A valid command of the host page has failed, such as a condition that timed out.
+    Stopped(Box<protocol::script::ScriptStop>),
+    /// The script is too large to fit in a share link.
+    ScriptTooLong,
     /// A custom file is unusable for this reason.
     File(String),
     /// A file was not read because of its size.
@@ -86,8 +90,9 @@ impl PageNotice {
 impl Session {
     pub(crate) fn notify(&mut self, what: PageNotice) {
         // A host page can send any number of bad requests, and their notices would cover the stage.
-        if matches!(what, PageNotice::Host(_)) {
-            self.notices.retain(|notice| !matches!(notice.what, PageNotice::Host(_)));
+        let is_from_host = |what: &_| matches!(what, PageNotice::Host(_) | PageNotice::Stopped(_));
+        if is_from_host(&what) {
+            self.notices.retain(|notice| !is_from_host(&notice.what));
         }
         let is_repeat = |shown: &ShownNotice| {
             shown.what == what || shown.what.storage_error().and(what.storage_error()).is_some()

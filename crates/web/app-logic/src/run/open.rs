@@ -91,8 +91,12 @@ impl Session {
         let Some(newest) = recording.run.newest.clone() else {
             return;
         };
-        let index = recording.first_waypoint;
+        let stage = self.deferred.stage.take().filter(|_| recording.stop.is_none());
+        let index = stage.map_or(Ok(recording.first_waypoint), |name| recording.find_stage(&name));
+        let index = index.map_err(|error| self.notify(PageNotice::Value(error)));
+        let index = index.unwrap_or(recording.first_waypoint);
         let waypoint = recording.waypoints.get(index).cloned();
+        let has_stopped = recording.stop.is_some();
         self.abandon_jobs();
         let resumes = match self.replace_player(None) {
             Some(previous) => {
@@ -113,7 +117,7 @@ impl Session {
         self.set_player_frame(frame);
         self.select_leader();
 
-        match (self.deferred.at.take(), waypoint) {
+        match (self.deferred.at.take().filter(|_| !has_stopped), waypoint) {
             (Some(at), _) => self.seek(Goal::Time(at), None),
             (None, Some(waypoint)) if waypoint.at == shown => {
                 self.point_out_waypoint(index, &waypoint);

@@ -97,6 +97,8 @@ pub(crate) struct Deferred {
     pub(crate) run: Option<NamedRun>,
     /// Where to open the next run in the player.
     pub(crate) at: Option<VirtualTime>,
+    /// The label or the number of the stage at which to open the next run.
+    pub(crate) stage: Option<String>,
     /// What to select in the run of a share link.
     pub(crate) view: SharedView,
     /// The region to show whenever the cluster starts, until it turns out not to exist.
@@ -386,6 +388,7 @@ pub(crate) fn on_unavailable(session: &mut Session, phase: Phase) {
 pub(crate) fn on_opened(session: &mut Session) {
     show_replay_progress(session);
     session.challenge = Standing::default();
+    session.stop = None;
     match session.origin.clone() {
         Origin::Lesson { .. } => session.carry_over_speed(),
         Origin::Copy => session.opening = Opening::Replaying,
@@ -421,6 +424,11 @@ pub(crate) fn on_script_finished(session: &mut Session, result: Result<(), Scrip
         }
         (origin, Err(error)) if origin.is_foreign() => {
             abandon_recording(session, replay_error(error));
+        }
+        (_, Err(ScriptFailure::Stopped(stop))) => {
+            session.goal = None;
+            session.stop = Some(*stop);
+            session.run(Run::Pause);
         }
         (_, Err(error)) => {
             // The goal depends on the rest of the script.
@@ -498,6 +506,7 @@ fn start(session: &mut Session) {
     // Playing would replace the first caption before the reader has read it.
     let waits_for_reader = session.setup.embed && is_scripted && !session.invites_action();
     let run = match until {
+        _ if session.stop.is_some() => Run::Pause,
         Some(until) => Run::Until(until),
         None if takeover.was_playing => Run::Play,
         None if is_paused || waits_for_reader => Run::Pause,

@@ -18,7 +18,7 @@ use crate::{
 
 /// The parameters for embeds. The element `<raft-playground>` has an attribute for each
 /// (`www/embed.js`).
-pub const PARAMETERS: [&str; 20] = [
+pub const PARAMETERS: [&str; 21] = [
     "allow",
     "at",
     "caption",
@@ -33,6 +33,7 @@ pub const PARAMETERS: [&str; 20] = [
     "scenario",
     "show",
     "speed",
+    "stage",
     "step",
     "symptom",
     "text",
@@ -97,6 +98,8 @@ pub struct Options {
     pub path: Option<usize>,
     /// The time at which to open the scenario. `None` uses the scenario's default.
     pub at: Option<VirtualTime>,
+    /// The label or the number of the stage at which to open a figure.
+    pub stage: Option<String>,
     /// The parts to show. Empty selects the defaults.
     pub parts: Vec<Part>,
     /// The title. `None` uses the scenario's title or the page name.
@@ -169,6 +172,7 @@ impl Setup {
                     self.parse(name, text, Permission::parse_list, permission::VALID_NAMES);
                 self.address.allowed = Some(allowed.unwrap_or_default());
             }
+            "stage" => self.options.stage = Some(truncate(text, 80)),
             "symptom" => self.options.symptom = Some(text.to_owned()),
             "theme" => {
                 self.address.theme = self.parse(name, text, Theme::from_name, "auto, light, dark");
@@ -219,7 +223,10 @@ impl Setup {
         if self.options.step > Some(0) && !may_have_steps {
             self.errors.push(SetupError::Requires("step", "lesson"));
         }
-        if self.options.at.is_some() && !is_given("scenario") {
+        if self.options.at.is_some()
+            && !is_given("scenario")
+            && !matches!(self.content, Content::File(_))
+        {
             self.errors.push(SetupError::Requires("at", "scenario"));
         }
         let others = ["bug", "test"].into_iter().filter(|name| is_given(name));

@@ -2,11 +2,14 @@
 
 use std::rc::Rc;
 
+use frames::Frame;
 use protocol::{
     BUILT_IN_SCENARIOS, OtherRun, Overview, RequestId,
     course::{CourseRun, CourseTest},
+    figure::FigureStages,
     lesson::{CorrectRun, Text},
     link::{MAX_LENGTH, encode_fragment},
+    script::{ScriptSource, ScriptStop},
 };
 use types::{codec, id::StoreId, time::VirtualTime};
 
@@ -15,6 +18,7 @@ use crate::{
     run::{
         RunId, RunState, Session, Waypoint,
         history::History,
+        setup::SetupError,
         url::{time_value, url_param},
     },
 };
@@ -28,6 +32,12 @@ pub struct Recording {
     pub(crate) key: RecordingKey,
     /// The title that the run's author gave it.
     pub title: Option<Text>,
+    /// For a figure: its script and its link.
+    pub(crate) script: Option<ScriptSource>,
+    /// The line that has failed. The last waypoint is there.
+    pub(crate) stop: Option<ScriptStop>,
+    pub(crate) stages: FigureStages,
+    pub(crate) stage_frames: Rc<[Frame]>,
     pub(crate) begin: VirtualTime,
     pub(crate) waypoints: Vec<Waypoint>,
     /// The index of the waypoint at which the run opens.
@@ -43,7 +53,7 @@ pub(crate) struct RecordingKey {
     /// For the replay worker.
     pub(crate) request: RequestId,
     pub(crate) id: RunId,
-    /// What follows the URL of the cluster. It is empty for a file that does not fit in a link.
+    /// What follows the URL of the cluster. It is empty for a recording that does not fit in a link.
     pub(crate) url: String,
     /// The encoded run, unless it is too large. With it, a history entry also reopens what no URL
     /// can name, such as a dropped file.
@@ -112,7 +122,7 @@ impl Recording {
     /// Returns `None` if the overview has no frames.
     pub(crate) fn new(
         mut source: Source,
-        key: RecordingKey,
+        mut key: RecordingKey,
         mut overview: Overview,
         cluster_selection: Option<StoreId>,
     ) -> Option<Self> {
@@ -126,7 +136,7 @@ impl Recording {
         if source == Source::Shared && !overview.stages.all.is_empty() {
             source = Source::Scenario(None);
         }
-        let waypoints = match &mut source {
+        let mut waypoints = match &mut source {
             Source::Scenario(_) | Source::Bug { .. } => Waypoint::all_of_figure(&overview.stages),
             Source::CourseTest { test, outcome, .. } => {
                 *outcome = overview.test;
@@ -139,8 +149,12 @@ impl Recording {
             }
             Source::Shared => Waypoint::all_of_history(&history, newest.now),
         };
+        if overview.stop.is_some() {
+            waypoints.push(Waypoint::of_stop(&overview.stages, newest.now));
+        }
         let last_waypoint = waypoints.len().saturating_sub(1);
         let first_waypoint = match &source {
+            _ if overview.stop.is_some() => last_waypoint,
             // Users save a run right after the event that matters.
             Source::Shared => last_waypoint,
             Source::CourseTest { outcome: Some(run), .. } if run.failure.is_some() => last_waypoint,
@@ -148,17 +162,34 @@ impl Recording {
             Source::WithoutBug(_) => last_waypoint.saturating_sub(1),
             _ => 0,
         };
+        if let Some(script) = overview.script.as_ref().filter(|_| key.url.is_empty()) {
+            key.url.clone_from(&script.link);
+        }
         let violation = overview.violation.map(Rc::from);
         let run = RunState { newest: Some(Rc::new(newest)), history, violation };
         Some(Self {
             source,
             key,
-            title: overview.stages.title,
+            title: overview.stages.title.clone(),
+            script: overview.script,
+            stop: overview.stop,
+            stages: overview.stages,
+            stage_frames: overview.stage_frames.into(),
             begin,
             waypoints,
             first_waypoint,
             run,
             cluster_selection,
+        })
+    }
+
+    /// The index of the waypoint of the stage with this label or number.
+    pub(super) fn find_stage(&self, name: &str) -> Result<usize, SetupError> {
+        self.stages.find(name).ok_or_else(|| {
+            let labels: Vec<_> =
+                (0..self.stages.all.len()).map(|at| self.stages.label(at)).collect();
+            let (text, choices) = (name.to_owned(), labels.join(", "));
+            SetupError::Choice { name: "stage".to_owned(), text, choices }
         })
     }
 }

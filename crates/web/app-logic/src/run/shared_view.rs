@@ -22,6 +22,12 @@ impl SharedView {
         }
     }
 
+    /// The `stage` of a figure's link.
+    pub(crate) fn stage(fragment: &str) -> Option<String> {
+        let value = fragment.split('&').find_map(|pair| pair.strip_prefix("stage="))?;
+        Some(value.chars().take_while(char::is_ascii_alphanumeric).collect())
+    }
+
     /// The text to append to a fragment.
     pub(crate) fn to_suffix(self) -> String {
         let region = self.region.map(|region| format!("&region={}", region.get()));

@@ -111,7 +111,9 @@ impl Session {
     /// The URL of the challenge in `file`, with all parameters that are part of its setup.
     pub(crate) fn challenge_url(&self, address: &Address, file: &str) -> String {
         let at = self.setup.options.at.map(time_value);
-        address.challenge_url(file, self.setup.goal.as_deref()) + &url_param("at", at.as_deref())
+        let mut url = address.challenge_url(file, self.setup.goal.as_deref());
+        url.insert_str(url.find('#').unwrap_or(url.len()), &url_param("at", at.as_deref()));
+        url
     }
 
     /// Updates a setting in the URL after the user changed it, if the URL names that setting.
@@ -200,7 +202,13 @@ pub const LOCAL_FILE_URL: &str = "own";
 /// Whether a parameter value refers to a custom file rather than a built-in scenario or lesson.
 #[must_use]
 pub fn is_custom_file(text: &str) -> bool {
-    text == LOCAL_FILE_URL || text.contains(".toml")
+    text == LOCAL_FILE_URL || protocol::scenario::is_toml(text)
+}
+
+/// Whether the address of a file is the fragment of a link, which contains the file itself.
+#[must_use]
+pub fn is_script_link(address: &str) -> bool {
+    address.starts_with(protocol::link::PREFIX)
 }
 
 /// Formats `&name=value` with percent-encoding. Returns an empty string for `None`.
@@ -360,6 +368,9 @@ impl Address {
     pub fn challenge_url(&self, file: &str, goal: Option<&str>) -> String {
         let address = Self { simulated: Some(true), ..self.clone() };
         let url = address.url(&known_name(CHALLENGE_CLUSTER), default_settings());
+        if is_script_link(file) {
+            return url + &url_param("goal", goal) + file;
+        }
         url + &url_param("scenario", Some(file)) + &url_param("goal", goal)
     }
 

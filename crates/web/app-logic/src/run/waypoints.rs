@@ -90,6 +90,13 @@ impl Waypoint {
             .collect()
     }
 
+    /// The end of a figure whose script has failed before its next stage.
+    pub(super) fn of_stop(figure: &FigureStages, end: VirtualTime) -> Self {
+        let title = message!("script-stopped-before", stage = figure.label(figure.times.len()));
+        let text = WaypointText::Step { title, note: Some(message!("script-stopped-note")) };
+        Self { text: Some(text), ..Self::new(end) }
+    }
+
     /// A waypoint at the end of each step that the test has reached.
     pub(super) fn all_of_test(test: &CourseTest, run: &CourseRun, end: VirtualTime) -> Vec<Self> {
         // The next step's actions happen at its start, and seeking to that time would include them.

@@ -22,6 +22,7 @@ pub mod operations;
 pub mod playback;
 pub mod presenter;
 pub mod regions;
+pub mod script;
 pub mod search;
 pub mod settings;
 pub mod share;

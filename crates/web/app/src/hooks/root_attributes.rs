@@ -29,7 +29,8 @@ fn attributes(model: &Page) -> [(&'static str, String); 8] {
     let appearance = &model.appearance;
     [
         ("lang", appearance.lang.tag()),
-        ("data-theme", appearance.theme.name()),
+        // Paper is white.
+        ("data-theme", if model.script.shows_panels { "light" } else { appearance.theme.name() }),
         (
             "data-scale",
             if model.session.setup.options.is_large || model.presenter.on {

@@ -1,6 +1,9 @@
 //! Performs the effects that the model's update function returns.
 
-use app_logic::{Effect, Event, Model, features::embed::host};
+use app_logic::{
+    Effect, Event, Model,
+    features::{embed::host, script::ScriptMsg},
+};
 use gloo_timers::{callback::Timeout, future::TimeoutFuture};
 use protocol::FetchError;
 use ui::{browser, files::download_bytes};
@@ -83,7 +86,7 @@ impl Runtime {
             Effect::FinishExplore(url) => links::finish_tab(url.as_deref()),
             Effect::ReplaceUrl(url) => browser::replace_url(&url),
             Effect::Save { name, bytes } => drop(download_bytes(&name, &bytes)),
-            Effect::Picture(picture) => picture::download(picture),
+            Effect::Picture(picture) => self.shared.read(|page| picture::download(picture, page)),
 
             Effect::Store { key, value } => self.store(key, value.as_deref()),
             Effect::PersistStorage => memory::ask_for_persistence(),
@@ -92,6 +95,11 @@ impl Runtime {
             Effect::Letters(is_on) => preferences::LETTER_SHORTCUTS.save_flag(is_on),
             Effect::DismissGuide => preferences::GUIDE.save_flag(false),
             Effect::StoreFile(text) => preferences::LOCAL_FILE.save(&text),
+            Effect::WriteScript(draft) => {
+                let t = translator(self.shared.read(|model| model.appearance.lang));
+                let written = ScriptMsg::Written(draft.to_toml(&t));
+                self.inputs.emit(Input::Event(Event::Msg(written.into())));
+            }
         }
     }
 

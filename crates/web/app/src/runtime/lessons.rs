@@ -5,7 +5,7 @@
 use app_logic::{
     Event,
     features::lessons::course::COURSE_FILES,
-    run::url::{LOCAL_FILE_URL, is_custom_file},
+    run::url::{LOCAL_FILE_URL, is_custom_file, is_script_link},
 };
 use js_sys::{ArrayBuffer, Uint8Array};
 use protocol::{
@@ -76,6 +76,9 @@ impl Runtime {
             if url == LOCAL_FILE_URL {
                 let text = preferences::LOCAL_FILE.load();
                 return Input::ToLesson(ToLesson::Read { address: None, text });
+            }
+            if is_script_link(&url) {
+                return Input::ToLesson(ToLesson::Read { address: Some(url), text: None });
             }
             match files::try_fetch_text(&url).await {
                 Ok(text) => Input::ToLesson(ToLesson::Read { address: Some(url), text }),

@@ -96,16 +96,14 @@ impl Live {
         self.arrived.append(&mut frame.arrived);
         let next_at = self.conductor.next_event_time();
         let has_reached = |at| frame.now >= at && next_at.is_none_or(|next| next > at);
-        let step = script.next_at_any_speed(&frame);
-        let prefix = script.error_prefix();
-        match step {
+        match script.next_at_any_speed(&frame).map_err(|error| script.explain(&error, &frame)) {
             Ok(ScriptStep::Advance(_)) if is_preparing && at.is_some_and(has_reached) => {
                 self.end_script(Ok(is_after));
             }
             Ok(ScriptStep::Advance(until)) => {
                 return ScriptPoll::Until(limit.map_or(until, |limit| until.min(limit)));
             }
-            Ok(ScriptStep::Act(actions)) => self.execute_script_actions(actions, &prefix),
+            Ok(ScriptStep::Act(actions)) => self.execute_script_actions(actions),
             Ok(ScriptStep::End) if is_after => match at {
                 Some(at) if is_preparing && !has_reached(at) => return ScriptPoll::Until(at),
                 _ => self.end_script(Ok(true)),
@@ -118,7 +116,7 @@ impl Live {
                     Some(_) => PAGE.send(&FromConductor::Scripted(Ok(true))),
                 }
             }
-            Err(error) => self.end_script(Err(ScriptFailure::Line(format!("{prefix}{error}")))),
+            Err(stop) => self.end_script(Err(ScriptFailure::Stopped(Box::new(stop)))),
         }
         ScriptPoll::Acted
     }
@@ -131,10 +129,15 @@ impl Live {
     }
 
     /// Executes the actions of one step, and ends the script if the cluster rejects one.
-    fn execute_script_actions(&mut self, actions: Vec<Action>, error_prefix: &str) {
+    fn execute_script_actions(&mut self, actions: Vec<Action>) {
         for action in actions {
             if let Err(error) = self.execute_action(action) {
-                self.end_script(Err(ScriptFailure::Line(format!("{error_prefix}{error}"))));
+                let script = self.scripts.before.as_ref().or(self.scripts.after.as_ref());
+                let failure = match script {
+                    Some(script) => ScriptFailure::Stopped(script.explain_rejection(error).into()),
+                    None => ScriptFailure::Line(error.to_string()),
+                };
+                self.end_script(Err(failure));
                 break;
             }
         }

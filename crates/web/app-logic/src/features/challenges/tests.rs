@@ -26,6 +26,7 @@ fn page_with_challenge() -> Model {
     model.session.opening = crate::run::Opening::Ready;
     model.session.goal = Some(GOAL.to_owned());
     model.session.file = Some(Rc::new(ScenarioFile {
+        source: None,
         address: None,
         name: "two.toml".to_owned(),
         text: String::new(),

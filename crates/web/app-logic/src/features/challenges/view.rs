@@ -103,7 +103,7 @@ impl ChallengeView {
                 .title
                 .as_deref()
                 .map(Text::untranslated)
-                .or_else(|| Some(file?.title.clone())),
+                .or_else(|| Some(file?.title.clone()).filter(|title| !title.is_empty())),
             rule: texts.and_then(|texts| texts.rule.clone()),
             task: options
                 .caption

@@ -30,6 +30,11 @@ impl CaptionsView {
         if !page.session.shows_figure() || player.has_steps() {
             return None;
         }
+        let current = player.current_waypoint()?;
+        // Where a script has stopped, the page speaks instead of the author.
+        if let Some(WaypointText::Step { .. }) = player.waypoints()[current].text {
+            return None;
+        }
         let caption = |waypoint: &Waypoint| match &waypoint.text {
             Some(WaypointText::Authored { label, caption }) => FigureCaption {
                 label: label.clone(),
@@ -39,6 +44,6 @@ impl CaptionsView {
         };
         let captions = player.waypoints().iter().map(caption).collect();
         let transition = page.session.transition_caption();
-        Some(Self { captions, current: player.current_waypoint()?, transition })
+        Some(Self { captions, current, transition })
     }
 }

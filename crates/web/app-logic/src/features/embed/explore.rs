@@ -7,7 +7,7 @@ use crate::{
     features::share::view_suffix,
     run::{
         Content, LinkedMoves, Origin, Session,
-        url::{Address, lesson_position, time_value, url_param},
+        url::{Address, is_script_link, lesson_position, time_value, url_param},
     },
 };
 
@@ -54,6 +54,7 @@ impl FullPage {
                 address.url(&session.address.cluster, page.cluster().settings()) + "&take_over=1"
             }
             (Content::File(file), _) if session.is_challenge() => challenge_url(session, file),
+            (Content::File(link), _) if is_script_link(link) => plain + &at + link,
             (Content::File(name) | Content::Scenario(name), _) => {
                 plain + &url_param("scenario", Some(name)) + &at
             }

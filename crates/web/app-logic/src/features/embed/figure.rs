@@ -107,7 +107,9 @@ fn file_caption(page: &Page) -> Option<String> {
     let [stage] = &page.session.script()?.stages[..] else {
         return None;
     };
-    let applies = page.session.challenge.moves == 0 && !stage.caption.is_empty();
+    let applies = page.session.challenge.moves == 0
+        && page.session.stop.is_none()
+        && !stage.caption.is_empty();
     applies.then(|| page.appearance.text(&stage.caption).to_owned())
 }
 

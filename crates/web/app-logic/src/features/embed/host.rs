@@ -39,6 +39,8 @@ pub enum HostCommand {
     Run(Run),
     /// Seeks to the given virtual time in the past.
     Go(VirtualTime),
+    /// Moves to the stage with this label or number, or to the `next`, `previous` or `last` one.
+    Stage(String),
     /// Returns to the present.
     GoLive,
     /// Reports whether the embed is in the viewport.
@@ -113,6 +115,7 @@ fn parse_command(line: &str) -> Result<HostCommand, RequestError> {
         ("link", "") => HostCommand::Link(None),
         ("link", time) => HostCommand::Link(Some(parse_time(time)?)),
         ("go", time) => HostCommand::Go(parse_time(time)?),
+        ("stage", name) => HostCommand::Stage(name.to_owned()),
         ("speed", factor) => {
             let speed = options::parse_speed(factor).ok_or(RequestError::Speed)?;
             HostCommand::Run(speed.into())

@@ -68,6 +68,10 @@ impl Host {
                 self.open_lines = self.open_lines.saturating_sub(1);
                 match result {
                     Ok(actions) => perform(id, actions, session, requests),
+                    Err(ScriptFailure::Stopped(stop)) => {
+                        requests.push(Request::Notify(PageNotice::Stopped(stop.clone())));
+                        requests.push(Effect::RejectHostRequest(id, PageNotice::Stopped(stop)));
+                    }
                     Err(error) => reject(id, &error.to_string(), requests),
                 }
             }
@@ -185,6 +189,11 @@ impl Host {
                 requests.push(PlayerMsg::GoTo(Goal::Time(at)));
                 requests.push(success(id));
             }
+            HostCommand::Stage(name) => {
+                let msg = move_to_stage(&name, session);
+                requests.push(Effect::PostToHost(host::response(id, msg.is_some())));
+                requests.0.extend(msg.map(Request::from));
+            }
             HostCommand::GoLive => {
                 requests.push(PlayerMsg::GoLive);
                 requests.push(success(id));
@@ -211,6 +220,20 @@ fn forward_figure(session: &Session) -> Effect {
     let is_last = !session.has_backlog()
         && session.waypoint_position().is_some_and(|position| !position.has_next);
     Effect::Lesson(Box::new(ToLesson::Figure { frame, is_last }))
+}
+
+/// Returns `None` if there is no such stage.
+fn move_to_stage(name: &str, session: &Session) -> Option<PlayerMsg> {
+    let position = session.waypoint_position()?;
+    match name {
+        "next" => position.has_next.then_some(PlayerMsg::Next),
+        "previous" => position.has_previous.then_some(PlayerMsg::Back),
+        "last" => Some(PlayerMsg::ShowWaypoint(position.count - 1)),
+        name => {
+            let index = session.recording()?.stages.find(name)?;
+            (index < position.count).then_some(PlayerMsg::ShowWaypoint(index))
+        }
+    }
 }
 
 fn control_player(run: Run, session: &Session, requests: &mut Requests) {

@@ -1,14 +1,20 @@
-//! Links to a moment of a run, and to a figure that is made from the run.
+//! Links to a moment of a run, to a figure, or to a challenge.
 
-mod figure;
 #[cfg(test)]
 mod guards;
 pub(crate) mod update;
 
-use self::figure::{Draft, Edits};
-pub use self::{figure::FigureForm, update::ShareMsg};
+use i18n::message;
+use protocol::script::NoScript;
+
+pub use self::update::ShareMsg;
 pub use crate::run::effect::Picture;
-use crate::{Page, features::map::StageMode, run::SharedView};
+use crate::{
+    Page,
+    features::{map::StageMode, script},
+    run::{SharedView, WaypointText},
+    text::{Message, variants::describe_action},
+};
 
 /// The state of the *Share* dialog.
 #[derive(Debug, Clone, Default, PartialEq, Eq)]
@@ -16,15 +22,82 @@ pub struct Share {
     /// The part of the share URL that identifies the point in time, or `None` until the user
     /// requests a link.
     pub link: Option<String>,
-    /// `None` until the user asks for a figure.
-    draft: Option<Draft>,
-    edits: Edits,
+    /// Whether `link` is that of a challenge itself, instead of the user's moves in it.
+    is_assignment: bool,
+    /// Why *Make a figure* has failed.
+    refusal: Option<NoScript>,
+}
+
+/// What the *Share* dialog is about.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub enum Subject {
+    /// The moves that have won a challenge.
+    Submission,
+    /// A run that can be made into a figure, with the reason why that has failed.
+    Run { refusal: Option<Message> },
+    /// A figure or a challenge.
+    Script {
+        title: Option<String>,
+        /// Whether this is a recorded figure, which can be turned into a script.
+        is_recorded: bool,
+        refusal: Option<Message>,
+    },
+}
+
+impl Subject {
+    #[must_use]
+    pub fn new(page: &Page) -> Self {
+        let session = &page.session;
+        let refusal = page.share.refusal.as_ref().map(describe_refusal);
+        match script::source(session) {
+            Some(source) if session.shows_recording() || page.share.is_assignment => {
+                Self::Script { title: title(page), is_recorded: source.text.is_none(), refusal }
+            }
+            _ if session.can_submit() => Self::Submission,
+            _ => Self::Run { refusal },
+        }
+    }
+}
+
+fn describe_refusal(refusal: &NoScript) -> Message {
+    let reason = match refusal {
+        NoScript::SavedData => message!("share-no-script-saved"),
+        NoScript::NoInstruction(action) => {
+            message!("share-no-script-action", action = describe_action(action))
+        }
+        NoScript::TooLong => message!("share-no-script-long"),
+        NoScript::Fails(line) => message!("share-no-script-fails", line = line.as_str()),
+    };
+    message!("share-no-script", reason)
+}
+
+/// The title that the author has given the displayed figure or challenge.
+#[must_use]
+pub fn title(page: &Page) -> Option<String> {
+    let title = match page.session.recording() {
+        Some(recording) => recording.title.as_ref(),
+        None => page.session.file.as_ref().map(|file| &file.title),
+    };
+    title.filter(|title| !title.is_empty()).map(|title| page.appearance.text(title).to_owned())
+}
+
+/// The author's caption for the displayed moment, if that is a stage.
+#[must_use]
+pub fn stage_caption(page: &Page) -> Option<String> {
+    let session = &page.session;
+    let is_shown = session.transition_caption().is_none() && !page.bugs.is_guessing(session);
+    let WaypointText::Authored { label, caption } = session.waypoint_text().filter(|_| is_shown)?
+    else {
+        return None;
+    };
+    let label = label.map(|label| format!("({label}) "));
+    Some(label.unwrap_or_default() + page.appearance.text(&caption))
 }
 
 /// The displayed moment, as a link or an embed refers to it.
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum SharedMoment {
-    /// A run that is contained in this URL fragment.
+    /// A run or a script that is contained in this URL fragment.
     Recording(String),
     /// Unlike a recording, a scenario keeps its captions and continues past the moment.
     Scenario {
@@ -41,6 +114,7 @@ impl SharedMoment {
             Some(id) => {
                 Some(Self::Scenario { id: id.to_owned(), at: page.session.time_parameter() })
             }
+            None if page.share.is_assignment => page.share.link.clone().map(Self::Recording),
             None => Some(Self::Recording(page.share.link.clone()? + &view_suffix(page))),
         }
     }

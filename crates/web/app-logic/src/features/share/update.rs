@@ -2,17 +2,19 @@
 //! nothing is uploaded.
 
 use protocol::{
-    FigureDraft, ReplayError, ReplayJob,
+    ReplayError, ReplayJob,
     link::{MAX_LENGTH, encode_fragment},
+    script::NoScript,
 };
 
 use crate::{
     Effect, Overlay,
     features::{
         request::{Context, Request, Requests},
-        share::{Draft, Edits, Share},
+        script::{self, ScriptDraft},
+        share::Share,
     },
-    run::{effect::Picture, notices::PageNotice, queries::Purpose},
+    run::{Session, effect::Picture, notices::PageNotice, queries::Purpose},
 };
 
 /// The URL fragment that encodes a run, or `None` if it is too long.
@@ -25,17 +27,12 @@ pub(crate) fn encode_link(run: &[u8]) -> Option<String> {
 pub enum ShareMsg {
     /// Creates a share link that opens the run at the displayed time.
     CreateLink,
+    /// Like `CreateLink`, but for a challenge, the link is the one to give to students.
+    LinkScript,
     /// Makes a figure of the run, up to the displayed time.
     CreateFigure,
-    /// The replay worker has divided the run into stages.
-    Drafted(FigureDraft),
-    SetTitle(String),
-    SetCaption {
-        stage: usize,
-        text: String,
-    },
-    /// Another run is displayed, to which the captions do not apply.
-    RunChanged,
+    /// The replay worker has turned the run into a script.
+    Drafted(Result<Box<ScriptDraft>, NoScript>),
     /// Exports a part of the page as an image.
     Picture(Picture),
     /// The replay worker has encoded the run.
@@ -49,27 +46,19 @@ impl Share {
         let is_live = context.session.is_present();
         let is_waiting = context.overlay == Some(&Overlay::Share) && self.link.is_none();
         match msg {
-            ShareMsg::CreateLink => {
-                self.link = None;
-                self.draft = None;
-                requests.push(Request::Discard(Purpose::Figure));
-                requests.push(Request::Overlay(Some(Overlay::Share)));
-                // A link to a built-in scenario needs only its ID and the time.
-                if context.session.built_in_scenario().is_none() {
-                    requests.push(Request::Job(Purpose::Share, ReplayJob::Share { is_live }));
-                }
-            }
+            ShareMsg::CreateLink => self.open(false, context.session, requests),
+            ShareMsg::LinkScript => self.open(true, context.session, requests),
             ShareMsg::CreateFigure => {
-                requests.push(Request::Job(Purpose::Figure, ReplayJob::Figure { is_live }));
+                let is_whole = context.session.recording().is_some_and(|run| run.script.is_some());
+                requests
+                    .push(Request::Job(Purpose::Figure, ReplayJob::Figure { is_live, is_whole }));
             }
-            ShareMsg::Drafted(draft) => self.draft = Some(Draft::new(draft)),
-            ShareMsg::SetTitle(text) => self.edits.title = Some(text),
-            ShareMsg::SetCaption { stage, text } => {
-                if let Some(stage) = self.draft.as_ref().and_then(|draft| draft.stages.get(stage)) {
-                    self.edits.captions.insert(stage.after, text);
-                }
+            ShareMsg::Drafted(_) if context.overlay != Some(&Overlay::Share) => {}
+            ShareMsg::Drafted(Ok(draft)) => {
+                requests.close_overlay();
+                requests.push(Effect::WriteScript(draft));
             }
-            ShareMsg::RunChanged => self.edits = Edits::default(),
+            ShareMsg::Drafted(Err(refusal)) => self.refusal = Some(refusal),
             ShareMsg::Picture(picture) => requests.push(Effect::Picture(picture)),
             // The user may have closed the dialog, or opened another one.
             ShareMsg::Encoded(_) | ShareMsg::JobsCanceled if !is_waiting => {}
@@ -84,5 +73,36 @@ impl Share {
             },
             ShareMsg::JobsCanceled => requests.close_overlay(),
         }
+    }
+
+    fn open(&mut self, wants_script: bool, session: &Session, requests: &mut Requests) {
+        let is_assignment = wants_script && !session.shows_recording();
+        *self = Self { is_assignment, ..Self::default() };
+        requests.push(Request::Discard(Purpose::Figure));
+        requests.push(Request::Discard(Purpose::Share));
+        match script::source(session).filter(|_| is_assignment || session.shows_recording()) {
+            // A link to a built-in scenario needs only its ID and the time.
+            _ if session.built_in_scenario().is_some() => {}
+            Some(source) if source.link.len() > MAX_LENGTH => {
+                return requests.push(Request::Notify(PageNotice::ScriptTooLong));
+            }
+            Some(source) => self.link = Some(source.link.clone() + &stage_suffix(session)),
+            None => {
+                requests.push(Request::Overlay(Some(Overlay::Share)));
+                let job = ReplayJob::Share { is_live: session.is_present() };
+                return requests.push(Request::Job(Purpose::Share, job));
+            }
+        }
+        requests.push(Request::Overlay(Some(Overlay::Share)));
+    }
+}
+
+/// Names the displayed stage of a figure, unless it is the first one.
+fn stage_suffix(session: &Session) -> String {
+    let has_stages =
+        session.shows_recording() && session.player().is_some_and(|own| !own.has_steps());
+    match session.waypoint_position().and_then(|position| position.current) {
+        Some(index @ 1..) if has_stages => format!("&stage={}", index + 1),
+        _ => String::new(),
     }
 }

@@ -32,6 +32,8 @@ pub enum Tab {
     /// The steps of an operation inside the stores.
     Steps,
     Checks,
+    /// The script of a figure or a challenge.
+    Script,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -59,7 +61,7 @@ impl SidePanel {
 
 impl Tab {
     /// Every tab, from left to right.
-    pub const ALL: [Self; 8] = [
+    pub const ALL: [Self; 9] = [
         Self::Start,
         Self::Logs,
         Self::Data,
@@ -68,6 +70,7 @@ impl Tab {
         Self::Events,
         Self::Steps,
         Self::Checks,
+        Self::Script,
     ];
 
     #[must_use]
@@ -104,6 +107,7 @@ impl Tab {
             Self::Events => key!("tab-events"),
             Self::Steps => key!("tab-steps"),
             Self::Checks => key!("tab-checks"),
+            Self::Script => key!("tab-script"),
         }
     }
 }

@@ -3,7 +3,7 @@
 use super::Tab;
 use crate::{
     Page,
-    features::{checks::has_report, guide, lessons::course::has_side_panel},
+    features::{checks::has_report, guide, lessons::course::has_side_panel, script},
 };
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -35,6 +35,7 @@ impl SidePanelView {
 fn is_offered(page: &Page, tab: Tab, is_phone: bool) -> bool {
     match tab {
         Tab::Start => guide::is_shown(page) && !is_phone,
+        Tab::Script => script::editable(&page.session).is_some(),
         Tab::Steps => page.steps.is_open(),
         // Wider layouts always show the logs.
         Tab::Logs => is_phone,

@@ -73,8 +73,8 @@ pub enum SetupError {
 }
 
 /// Parameters whose names other sites use too, and that the page can do without.
-const COMMON_PARAMETERS: [&str; 10] =
-    ["at", "lang", "new", "path", "region", "step", "text", "theme", "title", "welcome"];
+const COMMON_PARAMETERS: [&str; 11] =
+    ["at", "lang", "new", "path", "region", "stage", "step", "text", "theme", "title", "welcome"];
 
 impl SetupError {
     /// Whether the page would open the wrong cluster if it ignored the error. Course systems add
@@ -97,9 +97,10 @@ pub const DEFAULT_CLUSTER: &str = "default";
 const PAGE_PARAMETERS: [&str; 7] = ["bug", "embed", "hooks", "new", "take_over", "test", "welcome"];
 
 impl Setup {
-    /// Parses the query of a URL, with or without its `?`.
+    /// Parses the query of a URL, with or without its `?`, and any fragment after it.
     pub fn from_query(query: &str) -> Self {
-        Self::from_url(query, "")
+        let (query, fragment) = query.split_at(query.find('#').unwrap_or(query.len()));
+        Self::from_url(query, fragment)
     }
 
     /// Parses the query of a URL, and its fragment if that is a share link's.
@@ -140,9 +141,13 @@ impl Setup {
         });
         if link.is_some() {
             setup.options.view = SharedView::parse(fragment);
+            setup.options.stage = setup.options.stage.take().or(SharedView::stage(fragment));
         }
         setup.select_content(link.clone());
         if matches!(setup.content, Content::Challenge(_)) {
+            // If the challenge is in the fragment too, the moves follow it.
+            let moves = fragment.rfind('#').filter(|at| *at > 0).map(|at| &fragment[at..]);
+            let link = moves.map_or(link, |moves| decode_fragment(moves)?.ok());
             setup.moves = link.and_then(|run| LinkedMoves::parse(run, fragment));
         }
         setup.validate_embed_parameters(&names);

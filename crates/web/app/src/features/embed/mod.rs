@@ -22,6 +22,7 @@ use crate::{
         operations::Toolbar,
         playback::OutageLinks,
         regions::RegionBar,
+        script::ScriptStop,
         side_panel::SidePanel,
         stage::{Stage, StagePicture},
         timeline::Timeline,
@@ -117,6 +118,7 @@ fn Footer(FooterProps { figure }: &FooterProps) -> Html {
                 } else if !figure.has_lesson {
                     <Caption compact=true />
                 }
+                <ScriptStop />
                 <RepetitionNote />
                 <OutageLinks />
             </div>

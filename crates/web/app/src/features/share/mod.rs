@@ -1,18 +1,17 @@
-//! Shares the displayed moment as a link or a picture, or the run as a figure.
-
-mod figure;
-
-use std::rc::Rc;
+//! Shares the displayed moment as a link or a picture, or a script as a link or an embed.
 
 use app_logic::{
     Msg, Overlay,
-    features::share::{FigureForm, ShareMsg, SharedMoment},
+    features::{
+        script::{ScriptMsg, is_printable},
+        share::{ShareMsg, SharedMoment, Subject},
+    },
+    text::Message,
 };
-use i18n::{Key, key};
+use i18n::{Key, key, message};
 use ui::{Button, CopyButton, Dialog, Variant};
 use yew::prelude::*;
 
-use self::figure::{FigureEditor, Snippets};
 use crate::{
     features::timeline::PictureButtons,
     hooks::{use_dispatch, use_selector, use_translation},
@@ -30,19 +29,64 @@ pub fn ShareDialog() -> Html {
 fn Share() -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
-    let is_submission = *use_selector(|page| page.session.can_submit());
+    let subject = use_selector(Subject::new);
     let moment = use_selector(SharedMoment::new);
-    let locale = t.clone();
-    let form = use_selector(move |page| FigureForm::new(page, &locale).map(Rc::new));
-    let title = match *form {
-        Some(_) => key!("share-figure"),
-        None if is_submission => key!("share-submit"),
-        None => key!("share-title"),
+    let is_printable = *use_selector(|page| is_printable(&page.session));
+    let (title, intro) = match *subject {
+        Subject::Submission => (key!("share-submit"), key!("share-submit-text")),
+        Subject::Run { .. } => (key!("share-title"), key!("share-text")),
+        Subject::Script { .. } => (key!("share-open"), key!("share-script-text")),
     };
-    let figure = if let Some(moment @ SharedMoment::Scenario { id, .. }) = &*moment {
-        html! { <Snippets moment={moment.clone()} name={t.lookup(&format!("scenario-{id}"))} /> }
-    } else {
-        html! {
+    let more = match (&*subject, &*moment) {
+        (Subject::Run { refusal }, _) => html! { <MakeFigure refusal={refusal.clone()} /> },
+        (Subject::Script { title, is_recorded, refusal }, Some(moment)) => html! {
+            <>
+                <Snippets moment={moment.clone()}
+                    name={title.clone().unwrap_or_else(|| t.t(key!("run-kind-figure")))} />
+                if *is_recorded {
+                    <MakeFigure refusal={refusal.clone()} />
+                }
+            </>
+        },
+        _ => Html::default(),
+    };
+    html! {
+        <Dialog class="share" test_id="share" onclose={dispatch.on(Msg::Close)} title={t.t(title)}>
+            <p>{ t.t(intro) }</p>
+            if let Some(moment) = &*moment {
+                <CopyField name={key!("share-link")} variant={Variant::Primary}
+                    text={moment.url(&links::permanent_url())} />
+            } else {
+                <p class="muted" role="status">{ t.t(key!("share-wait")) }</p>
+            }
+            { more }
+            if is_printable {
+                <div class="share__row">
+                    <Button test_id="share-print" onclick={dispatch.on(ScriptMsg::ShowPanels(true))}>
+                        { t.t(key!("script-print")) }
+                    </Button>
+                    <span class="muted">{ t.t(key!("share-print-more")) }</span>
+                </div>
+            }
+            if *subject != Subject::Submission {
+                <h3 class="share__heading">{ t.t(key!("picture-title")) }</h3>
+                <PictureButtons />
+            }
+        </Dialog>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct MakeFigureProps {
+    refusal: Option<Message>,
+}
+
+#[component]
+fn MakeFigure(MakeFigureProps { refusal }: &MakeFigureProps) -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    html! {
+        <>
             <div class="share__row">
                 <Button icon="lesson" test_id="share-figure"
                     onclick={dispatch.on(ShareMsg::CreateFigure)}>
@@ -50,28 +94,33 @@ fn Share() -> Html {
                 </Button>
                 <span class="muted">{ t.t(key!("share-figure-more")) }</span>
             </div>
-        }
-    };
-    let intro = if is_submission { key!("share-submit-text") } else { key!("share-text") };
-    html! {
-        <Dialog class="share" test_id="share" onclose={dispatch.on(Msg::Close)} title={t.t(title)}>
-            if let Some(form) = (*form).clone() {
-                <FigureEditor {form} />
-            } else {
-                <p>{ t.t(intro) }</p>
-                if let Some(moment) = &*moment {
-                    <CopyField name={key!("share-link")} variant={Variant::Primary}
-                        text={moment.url(&links::permanent_url())} />
-                } else {
-                    <p class="muted" role="status">{ t.t(key!("share-wait")) }</p>
-                }
-                if !is_submission {
-                    { figure }
-                    <h3 class="share__heading">{ t.t(key!("picture-title")) }</h3>
-                    <PictureButtons />
-                }
+            if let Some(refusal) = refusal {
+                <p role="alert" data-testid="share-no-script">{ t.translate(refusal) }</p>
             }
-        </Dialog>
+        </>
+    }
+}
+
+#[derive(Properties, PartialEq)]
+struct SnippetsProps {
+    moment: SharedMoment,
+    name: String,
+}
+
+#[component]
+fn Snippets(SnippetsProps { moment, name }: &SnippetsProps) -> Html {
+    let t = use_translation();
+    let page_url = links::permanent_url();
+    let title = t.t(message!("share-embed-title", name = name.as_str()));
+    html! {
+        <>
+            <p>{ t.t(key!("share-html")) }</p>
+            <CopyField name={key!("share-html")} variant={Variant::Default}
+                text={moment.element_html(&page_url, &title)} />
+            <p>{ t.t(key!("share-iframe")) }</p>
+            <CopyField name={key!("share-iframe")} variant={Variant::Default}
+                text={moment.iframe_html(&page_url, &title)} />
+        </>
     }
 }
 

@@ -20,6 +20,7 @@ use crate::{
         guide::{Guide, GuideLine},
         inspector::{DiskTab, StoreTab},
         logs::Logs,
+        script::ScriptTab,
         steps::StepsTab,
     },
     hooks::{use_dispatch, use_is_phone, use_preference, use_selector, use_translation},
@@ -35,7 +36,7 @@ pub fn SidePanel() -> Html {
     let view = use_selector(move |page| SidePanelView::new(page, is_phone));
     let step_changes_data = *use_selector(|page| page.steps.changes_data(&page.session));
     let needs_data = step_changes_data || view.selected == Some(Tab::Start);
-    let offers_data = needs_data || view.selected != Some(Tab::Steps);
+    let offers_data = needs_data || !matches!(view.selected, Some(Tab::Steps | Tab::Script));
     let panel = use_node_ref();
     let (width, set_width) = use_preference("side-panel-width", DEFAULT_WIDTH);
 
@@ -110,6 +111,7 @@ fn TabContent(&TabContentProps { tab }: &TabContentProps) -> Html {
         Tab::Data => html! { <DataTab /> },
         Tab::Events => html! { <EventsTab /> },
         Tab::Steps => html! { <StepsTab /> },
+        Tab::Script => html! { <ScriptTab /> },
         Tab::Checks => html! { <ChecksPanel /> },
     };
     // The key makes each tab start scrolled to its top.

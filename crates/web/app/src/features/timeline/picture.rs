@@ -1,6 +1,10 @@
 //! Exports part of the page as an image for slides: an SVG file, or a PNG file at twice the size.
 
-use app_logic::{features::share::Picture, text::decimals::px};
+use app_logic::{
+    Page,
+    features::share::{self, Picture},
+    text::decimals::px,
+};
 use gloo_timers::future::TimeoutFuture;
 use js_sys::{Array, Function, Promise, encode_uri_component};
 use wasm_bindgen::prelude::*;
@@ -15,8 +19,6 @@ use ui::{
     files::{download_blob, download_bytes},
 };
 
-/// The height of the title above the exported part, in CSS pixels.
-const TITLE_HEIGHT: f64 = 36.0;
 /// The space beside and below the exported part, in CSS pixels.
 const MARGIN: f64 = 16.0;
 /// Image pixels per CSS pixel in a PNG file.
@@ -36,17 +38,21 @@ struct Svg {
 }
 
 /// Downloads `picture`, and logs a warning if the browser blocks that.
-pub fn download(picture: Picture) {
+pub fn download(picture: Picture, page: &Page) {
+    // The title of a demo would give away the answer to its quiz.
+    let title = share::title(page).filter(|_| !page.bugs.is_guessing(&page.session));
+    let (title, caption) =
+        (title.unwrap_or_else(|| document().title()), share::stage_caption(page));
     spawn_local(async move {
-        if let Err(error) = try_download(picture).await {
+        if let Err(error) = try_download(picture, &title, caption.as_deref()).await {
             web_sys::console::warn_1(&error);
         }
     });
 }
 
-async fn try_download(picture: Picture) -> Result<(), JsValue> {
+async fn try_download(picture: Picture, title: &str, caption: Option<&str>) -> Result<(), JsValue> {
     let source = document().get_element_by_id(picture.part).ok_or("the part is not on the page")?;
-    let svg = render_svg(&source)?;
+    let svg = render_svg(&source, title, caption)?;
     let name = format!("raft-{}.{}", picture.part, picture.format);
     if picture.format == "svg" {
         download_bytes(&name, svg.text.as_bytes())
@@ -55,11 +61,26 @@ async fn try_download(picture: Picture) -> Result<(), JsValue> {
     }
 }
 
-fn render_svg(source: &Element) -> Result<Svg, JsValue> {
+/// Returns a paragraph, and its height in CSS pixels once its text has wrapped at `width`.
+fn paragraph(text: &str, style: &str, width: f64) -> Result<(Element, f64), JsValue> {
+    let paragraph = document().create_element("p")?;
+    paragraph.set_attribute("style", &format!("{style};margin:0;width:{}px", px(width)))?;
+    paragraph.set_text_content(Some(text));
+    document().body().ok_or("the page has no body")?.append_child(&paragraph)?;
+    let height = f64::from(paragraph.client_height());
+    paragraph.remove();
+    Ok((paragraph, height))
+}
+
+fn render_svg(source: &Element, title: &str, caption: Option<&str>) -> Result<Svg, JsValue> {
     let part_width = f64::from(source.client_width());
     let part_height = f64::from(source.client_height());
     let width = part_width + 2.0 * MARGIN;
-    let height = part_height + TITLE_HEIGHT + MARGIN;
+    let (title, title_height) = paragraph(title, "padding:10px 0;font-weight:600", part_width)?;
+    let caption =
+        caption.map(|text| paragraph(text, "padding-top:10px", part_width)).transpose()?;
+    let caption_height = caption.as_ref().map_or(0.0, |(_, height)| *height);
+    let height = title_height + part_height + caption_height + MARGIN;
     let copy: HtmlElement = source.clone_node_with_deep(true)?.unchecked_into();
     copy_live_state(source, &copy)?;
     while let Some(control) = copy.query_selector(CONTROLS)? {
@@ -69,11 +90,6 @@ fn render_svg(source: &Element) -> Result<Svg, JsValue> {
     style.set_property("width", &format!("{}px", px(part_width)))?;
     style.set_property("height", &format!("{}px", px(part_height)))?;
 
-    let title = document().create_element("p")?;
-    let title_height = px(TITLE_HEIGHT);
-    let title_style = format!("height:{title_height}px;margin:0;padding:10px 0;font-weight:600");
-    title.set_attribute("style", &title_style)?;
-    title.set_text_content(Some(&document().title()));
     let page = document().create_element("div")?;
     page.set_attribute("style", &format!("{PAGE_STYLE};height:100%;padding:0 {MARGIN}px"))?;
     if let Some(sprite) = document().query_selector(".sprite")? {
@@ -81,6 +97,9 @@ fn render_svg(source: &Element) -> Result<Svg, JsValue> {
     }
     page.append_child(&title)?;
     page.append_child(&copy)?;
+    if let Some((caption, _)) = &caption {
+        page.append_child(caption)?;
+    }
 
     let content = XmlSerializer::new()?.serialize_to_string(&page)?;
     let size = format!(r#"width="{}" height="{}""#, px(width), px(height));

@@ -1,7 +1,6 @@
 //! Runs the jobs of the replay worker. This needs no browser, so native tests use it too.
 
 mod challenge;
-mod figure;
 
 use std::fmt::Display;
 
@@ -14,9 +13,11 @@ use mutants::RULE_REGISTRIES;
 use protocol::{
     Answer, Hashes, OtherRun, Overview, Query, QueryError, ReplayError, ReplayJob, ReplayMoment,
     ReplayResult, StoreHash,
+    link::encode_fragment,
+    script::ScriptSource,
     shared_figure::{LinkPayload, SharedFigure},
 };
-use scenario::{Host, Scenario, StagedRun, bug, course};
+use scenario::{BUILT_IN_FILES, Host, Scenario, StagedRun, bug, course, draft, source};
 use types::{time::VirtualTime, verdict::HistoryCheck};
 
 use crate::wire::JobRecording;
@@ -43,6 +44,8 @@ impl Findings {
     fn take_stages(&mut self, run: StagedRun) -> Recording {
         self.moment = Some(run.start);
         self.overview.stages = run.stages;
+        self.overview.stage_frames = run.frames;
+        self.overview.stop = run.stop;
         self.overview.violation = run.violation;
         self.history = run.history;
         run.recording
@@ -89,14 +92,18 @@ fn record_run(
     found: &mut Findings,
     on_progress: OnProgress,
 ) -> Result<Recording, ReplayError> {
-    let scenario = match run {
-        OtherRun::Scenario(text) => Scenario::read("the file", text).map_err(prepare_error)?,
-        OtherRun::BuiltIn(id) => Scenario::built_in(id)
-            .ok_or_else(|| prepare_error(format!("unknown scenario {id:?}")))?,
+    let text = match run {
+        OtherRun::Scenario(text) => text.as_str(),
+        OtherRun::BuiltIn(id) => {
+            let file = BUILT_IN_FILES.iter().find(|(name, _)| name == id);
+            file.ok_or_else(|| prepare_error(format!("unknown scenario {id:?}")))?.1
+        }
         OtherRun::Recording(bytes) => {
             let (recording, figure) = decode_run(bytes)?;
             if let Some(figure) = figure {
                 found.overview.stages = figure.to_stages();
+                let link = encode_fragment(bytes);
+                found.overview.script = Some(ScriptSource { text: None, link });
                 found.moment = found.overview.stages.times.first().copied().map(Goal::Time);
             }
             return Ok(recording);
@@ -119,8 +126,10 @@ fn record_run(
             return Ok(replay.recording);
         }
     };
-    let run = scenario::run(&scenario, RULE_REGISTRIES, on_progress).map_err(prepare_error)?;
-    Ok(found.take_stages(run))
+    let scenario = Scenario::read("the file", text).map_err(prepare_error)?;
+    found.overview.script = Some(source::describe(text));
+    let run = scenario::run_until_failure(&scenario, RULE_REGISTRIES, on_progress);
+    Ok(found.take_stages(run.map_err(prepare_error)?))
 }
 
 /// Decodes a recording file, or the payload of a link.
@@ -173,7 +182,7 @@ pub fn run_job(
     if let ReplayJob::Follow
     | ReplayJob::Steps { is_live: true, .. }
     | ReplayJob::Share { is_live: true }
-    | ReplayJob::Figure { is_live: true }
+    | ReplayJob::Figure { is_live: true, .. }
     | ReplayJob::OnRealDisks { is_live: true, .. } = job
     {
         seek(playback, Goal::End)?;
@@ -200,7 +209,9 @@ pub fn run_job(
             let link = playback.link_to_position(protocol::link::MAX_RUN_BYTES);
             ReplayResult::Link(link.ok_or_else(no_position_error)?)
         }
-        ReplayJob::Figure { .. } => ReplayResult::Figure(figure::draft(playback)?),
+        ReplayJob::Figure { is_whole, .. } => {
+            ReplayResult::Figure(draft::write(excerpt(playback, is_whole)?, RULE_REGISTRIES))
+        }
         ReplayJob::Judge(ref task) => ReplayResult::Judgment(challenge::judge(playback, task)?),
         ReplayJob::Undo => ReplayResult::Link(challenge::undo(playback)?.encode_link()),
         // The caller saves the new cluster.
@@ -214,6 +225,14 @@ pub fn run_job(
         }
         ReplayJob::Query(query) => ReplayResult::Answer(Box::new(answer_query(playback, query))),
     })
+}
+
+/// The whole recording, or else its current segment up to the position.
+fn excerpt(playback: &Playback, is_whole: bool) -> Result<Recording, ReplayError> {
+    if is_whole {
+        return Recording::decode_any(&playback.encode_recording()).map_err(recording_error);
+    }
+    playback.recording_up_to_position().ok_or_else(no_position_error)
 }
 
 /// Returns the frames and user actions of the whole run. Also seeks to the position at which the
@@ -241,6 +260,11 @@ fn build_overview(
     let Findings { mut overview, moment, history } = found;
     last.checks.history = history;
     overview.frames = frames;
+    // A recorded figure has only the times of its stages.
+    for at in overview.stages.times.iter().skip(overview.stage_frames.len()) {
+        seek(playback, Goal::Time(*at))?;
+        overview.stage_frames.extend(playback.frame(None));
+    }
     if let Some(moment) = moment {
         seek(playback, moment)?;
         overview.opening_frame = playback.frame(None);

@@ -1,0 +1,373 @@
+//! Authors a figure or a challenge as its user does: makes, edits, shares and prints its script.
+
+use app_logic::{
+    Event, Msg, commands,
+    features::{
+        caption::Caption,
+        challenges::ChallengeView,
+        embed::{CaptionsView, FullPage},
+        notices::describe_page_notice,
+        playback::PlayerMsg,
+        script::{EditorView, ScriptMsg, StopView},
+        share::{ShareMsg, SharedMoment, Subject},
+        side_panel::{SidePanelMsg, SidePanelView, Tab},
+    },
+    model::PrintedPanel,
+};
+use frames::action::Action;
+use protocol::{
+    figure::Panel,
+    link::{decode_fragment, encode_fragment},
+    shared_figure::{SharedFigure, SharedStage},
+};
+use scenario::source;
+use types::{codec, id::StoreId, store::Command, time::VirtualTime};
+
+use super::{
+    browser::{self, Browser},
+    transcript::{ENGLISH, assert_golden},
+};
+
+const FIGURE: &str = r#"title = "A leader fails"
+settings = { stores = 3, election_ticks = 1000, empty_log_at_start = "on" }
+before = ["campaign S1", "leads(S1)"]
+
+[[stages]]
+caption = "S1 leads."
+
+[[stages]]
+caption = "x is committed."
+panel = "data"
+script = ["put x = 1", "applied(S1 S2 S3) = 2"]
+
+[[stages]]
+caption = "S3 takes over."
+script = [
+  "crash S1",
+  "campaign S3",
+  "leads(S3, term = 2); down(S1)",
+]
+"#;
+
+const CHALLENGE: &str = r#"goal = "down(S2)"
+settings = { stores = 3 }
+solution = ["crash S2"]
+before = ["campaign S1", "leads(S1)"]
+challenge.hints = ["Try S2."]
+"#;
+
+/// A link of the kind that *Make a figure* used to produce. The times are in microseconds.
+pub(super) fn recorded_figure(link: &str, stages: &[(u64, &str)]) -> String {
+    let recording = decode_fragment(link).expect("a link").expect("a valid link");
+    let stage = |(at, caption): &(u64, &str)| SharedStage {
+        at: VirtualTime::new(*at),
+        caption: (*caption).into(),
+    };
+    let stages = stages.iter().map(stage).collect();
+    let figure = SharedFigure { title: "Old".to_owned(), panel: Panel::Logs, stages };
+    let view = link.find('&').map_or("", |at| &link[at..]);
+    encode_fragment(&[&b"RPfg"[..], &codec::encode(&(figure, recording))].concat()) + view
+}
+
+fn load(tab: browser::Tab) -> Browser {
+    let mut browser = tab.into_browser();
+    browser.handle(Event::Loaded);
+    browser.wait_ms(100);
+    browser
+}
+
+fn open(url: &str) -> Browser {
+    load(browser::Tab::new(url))
+}
+
+/// Loads `url` in another tab, which has the same local storage.
+fn open_beside(browser: &Browser, url: &str) -> Browser {
+    let mut storage = browser.tab.storage.clone();
+    storage.retain(|key, _| key.starts_with("work-"));
+    load(browser::Tab { storage, ..browser::Tab::new(url) })
+}
+
+fn has_draft(browser: &Browser) -> bool {
+    browser.tab.storage.keys().any(|key| key.contains(" draft "))
+}
+
+fn drop_file(text: &str) -> Browser {
+    let mut browser = open("");
+    browser.send(PlayerMsg::OpenFile(text.to_owned()));
+    browser
+}
+
+fn editor(browser: &Browser) -> EditorView {
+    EditorView::new(&browser.page).expect("the run has a script")
+}
+
+fn edit(browser: &mut Browser, from: &str, to: &str) {
+    let text = editor(browser).text;
+    assert!(text.contains(from), "{text}");
+    browser.send(ScriptMsg::Edit(text.replace(from, to)));
+}
+
+fn caption(browser: &Browser) -> String {
+    ENGLISH.translate(&Caption::narrate(&browser.page).title)
+}
+
+fn share(browser: &mut Browser, msg: ShareMsg) -> String {
+    browser.send(msg);
+    SharedMoment::new(&browser.page).expect("the link is ready").url("")
+}
+
+fn stop(browser: &Browser) -> Vec<String> {
+    let StopView { title, details } = StopView::new(&browser.page).expect("the script has failed");
+    [title].iter().chain(&details).map(|text| ENGLISH.translate(text)).collect()
+}
+
+fn leader(browser: &Browser) -> Option<u64> {
+    browser.page.cluster().leader().map(|leader| leader.id.get())
+}
+
+fn selected_tab(browser: &Browser) -> Option<Tab> {
+    SidePanelView::new(&browser.page, false).selected
+}
+
+#[test]
+fn failed_figure_opens_where_it_failed() {
+    let text = FIGURE.replace("leads(S3,", "leads(S2,");
+    let link = source::describe(&text).link;
+    for mut browser in [drop_file(&text), open(&link), open(&format!("embed=1&stage=a{link}"))] {
+        assert_eq!(
+            stop(&browser),
+            [
+                "Line 18: `leads(S2, term = 2); down(S1)` did not hold within 10 s.",
+                "Instead of `leads(S2, term = 2)`, found `term(S2) = 2; leads(S3, term = 2)`.",
+                "`down(S1)` holds.",
+            ]
+        );
+        assert_eq!(caption(&browser), "The script stopped on the way to (c).");
+        assert_eq!(CaptionsView::new(&browser.page), None, "no author's caption applies");
+        assert_eq!((leader(&browser), &browser.page.session.notices[..]), (Some(3), &[][..]));
+        browser.send(PlayerMsg::Back);
+        assert_eq!((leader(&browser), &*caption(&browser)), (Some(1), "x is committed."));
+    }
+    assert_eq!(selected_tab(&drop_file(&text)), Some(Tab::Script));
+}
+
+#[test]
+fn script_that_fails_in_its_first_line_opens() {
+    for (line, reason) in [("restart S1", "was rejected"), ("drop S1 -> S2", "has no target")] {
+        let browser = drop_file(&format!("before = ['{line}']"));
+        assert!(stop(&browser)[0].contains(reason), "{:?}", stop(&browser));
+        assert_eq!(caption(&browser), "The script stopped on the way to (a).");
+    }
+}
+
+#[test]
+fn failed_challenge_stays_where_it_failed() {
+    let text = CHALLENGE.replace("leads(S1)", "down(S1) within 1 s");
+    let link = source::describe(&text).link;
+    // The link lacks the line of the solution.
+    for (browser, line) in [(drop_file(&text), 4), (open(&format!("embed=1{link}")), 3)] {
+        let stop = stop(&browser);
+        assert!(stop[0].starts_with(&format!("Line {line}: ")), "{stop:?}");
+        assert_eq!(stop[1], "Instead of `down(S1)`, found `up(S1)`.");
+        assert!(!browser.is_cluster_running() && !browser.page.session.is_challenge());
+    }
+}
+
+#[test]
+fn run_keeps_the_stage_and_the_editor() {
+    let mut browser = open("scenario=figure-8");
+    browser.send(SidePanelMsg::Open(Tab::Script));
+    browser.send(PlayerMsg::ShowWaypoint(2));
+    edit(&mut browser, "label = \"c\"", "label = \"z\"");
+    browser.send(ScriptMsg::Run);
+    assert!(caption(&browser).starts_with("(z) "), "{}", caption(&browser));
+    assert_eq!(selected_tab(&browser), Some(Tab::Script));
+    assert!(!editor(&browser).is_edited && !has_draft(&browser), "the link has everything");
+
+    assert!(editor(&open(browser.tab.url())).text.contains("label = \"z\""));
+    assert!(editor(&open_beside(&browser, "scenario=figure-8")).text.contains("label = \"c\""));
+}
+
+#[test]
+fn invalid_draft_is_reported_in_the_editor_and_survives_a_reload() {
+    let mut browser = drop_file(FIGURE);
+    edit(&mut browser, "campaign S3", "Campaign S3");
+    browser.send(ScriptMsg::Run);
+    let view = editor(&browser);
+    assert!(view.error.is_some_and(|error| error.contains("lowercase")));
+    assert_eq!((view.line, &*caption(&browser)), (Some(17), "S1 leads."));
+    assert_eq!(browser.page.session.notices, []);
+
+    let mut reloaded = load(browser.tab.clone());
+    assert_eq!(editor(&reloaded).text, view.text);
+    reloaded.send(ScriptMsg::Discard);
+    assert_eq!((&*editor(&reloaded).text, has_draft(&reloaded)), (FIGURE, false));
+}
+
+#[test]
+fn only_the_author_has_the_solution() {
+    let mut author = drop_file(CHALLENGE);
+    let link = share(&mut author, ShareMsg::LinkScript);
+    let mut author = open_beside(&author, &link);
+    author.send(ScriptMsg::Download);
+    assert_eq!(author.saved_file, Some(("challenge.toml".to_owned(), CHALLENGE.into())));
+
+    let mut student = open(&link);
+    assert!(ChallengeView::new(&student.page).is_some());
+    let text = editor(&student).text;
+    assert!(text.contains("goal") && !text.contains("solution") && !text.contains("Try"), "{text}");
+    let first_url = student.tab.url().to_owned();
+    edit(&mut student, "stores = 3", "stores = 4");
+    student.send(ScriptMsg::Run);
+    assert_eq!(student.page.cluster().stores().len(), 4);
+    assert!(student.page.session.is_challenge() && student.tab.url() != first_url);
+    assert_eq!(selected_tab(&student), Some(Tab::Script));
+    assert_eq!(EditorView::new(&open(&format!("embed=1{link}")).page), None);
+}
+
+#[test]
+fn explore_keeps_the_script_of_a_link_with_its_stage_or_its_moves() {
+    let figure = open(&format!("embed=1&stage=b{}", source::describe(FIGURE).link));
+    assert_eq!(caption(&open(&FullPage::new(&figure.page).url)), "x is committed.");
+
+    let mut student = open(&format!("embed=1{}", source::describe(CHALLENGE).link));
+    student.send(Msg::Act(Action::Crash { store: StoreId::new(3) }));
+    let moves = share(&mut student, ShareMsg::CreateLink);
+    let full = open(&format!("{}{moves}&moves=1", FullPage::new(&student.page).url));
+    assert!(full.page.session.is_challenge());
+    assert_eq!(full.page.session.challenge.moves, 1);
+}
+
+#[test]
+fn link_to_a_file_keeps_captions_and_stage() {
+    let mut author = drop_file(FIGURE);
+    author.send(PlayerMsg::ShowWaypoint(1));
+    let link = share(&mut author, ShareMsg::CreateLink);
+    for query in ["", "embed=1"] {
+        let mut reader = open(&format!("{query}{link}"));
+        assert_eq!(caption(&reader), "x is committed.");
+        reader.send(PlayerMsg::Next);
+        assert_eq!(caption(&reader), "S3 takes over.");
+    }
+}
+
+#[test]
+fn stage_parameter_opens_that_stage() {
+    for query in ["scenario=figure-8&stage=c", "scenario=figure-8&stage=3&embed=1"] {
+        assert!(caption(&open(query)).starts_with("(c) "), "{query}");
+    }
+    let browser = open("scenario=figure-8&stage=x");
+    assert!(caption(&browser).starts_with("(a) "));
+    assert!(format!("{:?}", browser.page.session.notices).contains("a, b, c, d"));
+}
+
+#[test]
+fn each_panel_shows_its_own_stage() {
+    let panels = PrintedPanel::all(&drop_file(FIGURE).page);
+    let describe = |panel: &PrintedPanel| {
+        let cluster = panel.model.cluster();
+        let leader = cluster.leader().expect("a leader").id;
+        format!("({}) {} {leader} {}", panel.label, panel.caption, cluster.commit_index().get())
+    };
+    let panels: Vec<_> = panels.iter().map(describe).collect();
+    assert_eq!(
+        panels,
+        ["(a) S1 leads. S1 0", "(b) x is committed. S1 2", "(c) S3 takes over. S3 2"]
+    );
+}
+
+/// Isolates the first leader, overwrites a key on the other side, and reads it from the old leader.
+fn stale_read() -> Browser {
+    let mut author = open("");
+    author.wait_ms(1_900);
+    let first = StoreId::new(leader(&author).expect("a leader"));
+    let submit = |command, via| Msg::Act(Action::Submit { command, via });
+    let read = Command::get("x").with_consistency(types::replica_read::Consistency::Stale);
+    let perform = |author: &mut Browser, msg: Msg| {
+        author.send(msg);
+        author.wait_ms(3_000);
+    };
+    perform(&mut author, submit(Command::put("x", "1"), None));
+    perform(&mut author, Msg::Run(commands::ISOLATE.on(first)));
+    let second = leader(&author).map(StoreId::new);
+    perform(&mut author, submit(Command::put("x", "2"), second));
+    perform(&mut author, submit(read, Some(first)));
+    author
+}
+
+#[test]
+fn make_a_figure_writes_a_script_with_a_stage_for_the_election() {
+    let mut author = stale_read();
+    author.send(ShareMsg::CreateLink);
+    author.send(ShareMsg::CreateFigure);
+    assert_eq!((selected_tab(&author), &author.page.overlay), (Some(Tab::Script), &None));
+    assert_eq!(StopView::new(&author.page), None);
+    assert_golden("figures/made-stale-read", &editor(&author).text);
+}
+
+#[test]
+fn action_without_an_instruction_gets_a_reason_and_the_ordinary_link() {
+    let mut author = open("");
+    author.wait_ms(1_000);
+    author.send(Msg::Act(Action::RemoveStore { store: StoreId::new(5) }));
+    let link = share(&mut author, ShareMsg::CreateLink);
+    assert_eq!(share(&mut author, ShareMsg::CreateFigure), link);
+    let Subject::Run { refusal: Some(refusal) } = Subject::new(&author.page) else {
+        panic!("the page does not say why");
+    };
+    assert!(ENGLISH.translate(&refusal).contains("S5"));
+}
+
+#[test]
+fn recorded_figure_becomes_a_script_without_its_removed_stages() {
+    let link = share(&mut stale_read(), ShareMsg::CreateLink);
+    let link = recorded_figure(&link, &[(4_999_999, "Written"), (14_000_000, "Stale")]);
+    let mut author = open(&link);
+    let figure = link.split('&').next().expect("a fragment");
+    assert!(share(&mut author, ShareMsg::CreateLink).starts_with(figure));
+    author.send(ShareMsg::CreateFigure);
+    let captions: Vec<_> =
+        PrintedPanel::all(&author.page).into_iter().map(|one| one.caption).collect();
+    assert_eq!(captions, ["Written", "Stale"]);
+    assert!(editor(&author).text.contains("get(x) = 1"));
+}
+
+fn ask(browser: &mut Browser, line: &str) -> String {
+    browser.host_messages.clear();
+    browser.handle(Event::Host(format!("raft-playground/1 7 {line}")));
+    browser.wait_ms(500);
+    browser
+        .host_messages
+        .iter()
+        .find(|text| text.contains("\"answer\":7"))
+        .cloned()
+        .unwrap_or_default()
+}
+
+#[test]
+fn host_steps_through_the_stages_and_learns_of_their_ends() {
+    let mut browser = open("embed=1&scenario=figure-8");
+    for (name, moves, label) in [
+        ("previous", false, "(a)"),
+        ("next", true, "(b)"),
+        ("last", true, "(d)"),
+        ("next", false, "(d)"),
+        ("c", true, "(c)"),
+        ("x", false, "(c)"),
+    ] {
+        assert!(
+            ask(&mut browser, &format!("stage {name}")).contains(&format!(":{moves}")),
+            "{name}"
+        );
+        assert!(caption(&browser).starts_with(label), "{name}");
+    }
+}
+
+#[test]
+fn timeout_of_a_host_condition_is_not_an_invalid_request() {
+    let mut browser = open("embed=1&speed=1");
+    ask(&mut browser, "down(S1) within 100 ms");
+    let [notice] = &browser.page.session.notices[..] else { panic!("no notice") };
+    let text = ENGLISH.translate(&describe_page_notice(&notice.what)[0]);
+    assert_eq!(text, "`down(S1) within 100 ms` did not hold within 0.1 s.");
+}

@@ -1,0 +1,147 @@
+//! Says what holds instead of a condition. The answer is a condition too, so it needs no
+//! translation, and an author can paste it into the script.
+
+use frames::{Frame, OperationFrame, OperationState, StoreFrame};
+use teach_types::script::ConditionPart;
+use types::{
+    id::StoreId,
+    raft::Role,
+    store::{Command, CommandResult},
+};
+
+use super::{
+    Condition, ConditionTracker,
+    predicate::{
+        Predicate, find_region, find_store, has_persisted_entry, is_down, is_held, is_running,
+        latest_read, latest_write, leaders, match_index, operation_outcome,
+    },
+};
+
+impl ConditionTracker {
+    /// Evaluates each operand of `conditions` in `frame`, the last one that the tracker has seen.
+    pub(crate) fn parts(&self, conditions: &[Condition], frame: &Frame) -> Vec<ConditionPart> {
+        let operands = conditions.iter().flat_map(|one| one.predicates().zip(&one.operands));
+        let part = |(predicate, text): (&Predicate, &String)| {
+            let holds = predicate.holds(frame, &self.record);
+            let actual = if holds { None } else { actual(predicate, text, frame) };
+            ConditionPart {
+                text: text.clone(),
+                holds,
+                actual: actual.filter(|text| !text.is_empty()),
+            }
+        };
+        operands.map(part).collect()
+    }
+}
+
+fn actual(predicate: &Predicate, text: &str, frame: &Frame) -> Option<String> {
+    let subject = text.split(['=', '<', '>']).next().unwrap_or_default().trim_end();
+    let equals = |value: &dyn std::fmt::Display| format!("{subject} = {value}");
+    let stores_with = |test: &dyn Fn(&StoreFrame) -> bool| {
+        list_stores(frame.stores.iter().filter(|store| test(store)).map(|store| store.id))
+    };
+    let region = |id| find_region(frame, id);
+    let facts = |stores: &[StoreId], describe: fn(&StoreFrame) -> Option<String>| {
+        let found = stores.iter().filter_map(|id| describe(find_store(frame, *id)?));
+        found.collect::<Vec<_>>()
+    };
+    Some(match predicate {
+        Predicate::Leads { stores, .. } | Predicate::Campaigns(stores) => {
+            [facts(stores, describe_role), describe_leaders(frame)].concat().join("; ")
+        }
+        Predicate::Leaders(_) | Predicate::SplitVote => describe_leaders(frame).join("; "),
+        Predicate::RegionLeader(id, _) => equals(&list_stores(region(*id)?.leader)),
+        Predicate::Disks { index, term, .. } => {
+            equals(&stores_with(&|store| has_persisted_entry(store, *index, *term)))
+        }
+        Predicate::Match { leader, follower, .. } => match match_index(frame, *leader, *follower) {
+            Some(index) => format!("match({leader} -> {follower}) = {index}"),
+            None => describe_leaders(frame).join("; "),
+        },
+        Predicate::Number { field, store, .. } => {
+            equals(&field.value_in(find_store(frame, *store)?))
+        }
+        Predicate::Write { value, .. } => describe_operation(latest_write(frame, value)?)?,
+        Predicate::Read { key, .. } => describe_operation(latest_read(frame, key)?)?,
+        Predicate::Partition(_) | Predicate::Connected => describe_network(frame)?,
+        Predicate::Down(stores) | Predicate::Up(stores) | Predicate::Stopped(stores) => {
+            facts(stores, describe_status).join("; ")
+        }
+        Predicate::SameLogs => {
+            let replicas = frame.stores.iter().filter(|store| store.peer.is_some());
+            let ends =
+                replicas.map(|store| format!("last({}) = {}", store.id, store.last.index.get()));
+            ends.collect::<Vec<_>>().join("; ")
+        }
+        Predicate::Members(id, _) => {
+            equals(&list_stores(region(*id)?.region.peers.iter().map(|peer| peer.store)))
+        }
+        Predicate::Peers(_) => equals(&stores_with(&|store| store.peer.is_some())),
+        Predicate::Regions(_) => equals(&frame.regions.len()),
+        Predicate::Version(owner, _) => equals(&owner.epoch(frame)?.version),
+        Predicate::ConfVer(owner, _) => equals(&owner.epoch(frame)?.conf_ver),
+        Predicate::Held(_) => equals(&frame.messages.iter().filter(|one| is_held(one)).count()),
+        Predicate::Violated(_) => format!("violated({})", frame.checks.broken?.invariant.label()),
+        // These are either true or false.
+        _ => return None,
+    })
+}
+
+/// Formats stores in ascending order, as `S1 S2` or `none`.
+pub(crate) fn list_stores(stores: impl IntoIterator<Item = StoreId>) -> String {
+    let mut stores: Vec<StoreId> = stores.into_iter().collect();
+    stores.sort();
+    let names: Vec<String> = stores.iter().map(StoreId::to_string).collect();
+    if names.is_empty() { "none".to_owned() } else { names.join(" ") }
+}
+
+/// Conditions that name the leaders of the displayed region, or say that it has none.
+pub(crate) fn describe_leaders(frame: &Frame) -> Vec<String> {
+    let describe = |store: &StoreFrame| format!("leads({}, term = {})", store.id, store.term.get());
+    let all: Vec<String> = leaders(frame).map(describe).collect();
+    if all.is_empty() { vec!["leaders = 0".to_owned()] } else { all }
+}
+
+/// A condition on the state or the result of an operation, if there is one for its command.
+pub(crate) fn describe_operation(operation: &OperationFrame) -> Option<String> {
+    let text = |bytes: &[u8]| String::from_utf8_lossy(bytes).into_owned();
+    let outcome: &str = operation_outcome(&operation.state).into();
+    Some(match (&*operation.command.plain(), &operation.state) {
+        (
+            Command::Get { key, .. },
+            OperationState::Done { result: CommandResult::Get { value }, .. },
+        ) => format!("get({}) = {}", text(key), text(value.as_deref().unwrap_or(b"none"))),
+        (Command::Get { key, .. }, _) => format!("get({}) = {outcome}", text(key)),
+        (
+            Command::Put { value, .. }
+            | Command::Append { value, .. }
+            | Command::CompareAndSet { new: value, .. },
+            _,
+        ) => format!("op({}) = {outcome}", text(value)),
+        _ => return None,
+    })
+}
+
+/// Returns `None` for a leader, which [`describe_leaders`] covers.
+fn describe_role(store: &StoreFrame) -> Option<String> {
+    let term = format!("term({}) = {}", store.id, store.term.get());
+    match store.role {
+        _ if !is_running(store) => describe_status(store),
+        Role::Leader => None,
+        Role::Candidate | Role::PreCandidate => Some(format!("campaigns({}); {term}", store.id)),
+        _ => Some(term),
+    }
+}
+
+fn describe_status(store: &StoreFrame) -> Option<String> {
+    let status = if is_down(store) { "down" } else { is_running(store).then_some("up")? };
+    Some(format!("{status}({})", store.id))
+}
+
+fn describe_network(frame: &Frame) -> Option<String> {
+    if frame.cut.is_empty() {
+        return frame.blocked.is_empty().then(|| "connected".to_owned());
+    }
+    let groups: Vec<String> = frame.cut.iter().map(|group| list_stores(group.clone())).collect();
+    Some(format!("partition({})", groups.join(" | ")))
+}

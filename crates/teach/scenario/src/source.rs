@@ -1,0 +1,103 @@
+//! The text of a script, as a link carries it and as the editor shows it.
+
+use std::ops::Range;
+
+use miniz_oxide::{deflate::compress_to_vec, inflate::decompress_to_vec_with_limit};
+use teach_types::{
+    link::encode_fragment, scenario::MAX_FILE_BYTES, script::ScriptSource,
+    shared_figure::SCRIPT_MAGIC,
+};
+use toml::{
+    Spanned,
+    de::{DeTable, DeValue},
+};
+
+use crate::ReadError;
+
+/// The name of a linked script in messages.
+pub const LINK_NAME: &str = "the link";
+
+const COMPRESSION_LEVEL: u8 = 9;
+
+/// Returns the link and the visible text of a valid figure or challenge.
+#[must_use]
+pub fn describe(text: &str) -> ScriptSource {
+    // A student needs the hints and the explanation, so the link keeps those.
+    let linked = without(text, &[]);
+    let payload = [SCRIPT_MAGIC, &*compress_to_vec(linked.as_bytes(), COMPRESSION_LEVEL)].concat();
+    let text = without(&linked, &["hints", "explanation"]);
+    ScriptSource { text: Some(text), link: encode_fragment(&payload) }
+}
+
+/// Returns the script in the payload of a link, or `None` if the payload is something else.
+#[must_use]
+pub fn decode(payload: &[u8]) -> Option<Result<String, ReadError>> {
+    let bytes = decompress_to_vec_with_limit(payload.strip_prefix(SCRIPT_MAGIC)?, MAX_FILE_BYTES);
+    Some(bytes.ok().and_then(|bytes| String::from_utf8(bytes).ok()).ok_or(ReadError::Link))
+}
+
+/// Removes the lines of `solution` and of these keys of `challenge`, with the comments above them.
+/// Serializing the parsed file instead would lose the author's layout and all other comments.
+fn without(text: &str, challenge_keys: &[&str]) -> String {
+    let Ok(root) = DeTable::parse(text) else {
+        return String::new();
+    };
+    let mut spans = Vec::new();
+    for (key, value) in root.get_ref() {
+        match (&**key.get_ref(), value.get_ref()) {
+            ("solution", _) => collect_spans(value, &mut spans),
+            ("challenge", DeValue::Table(table)) => {
+                let is_inline = text[value.span()].starts_with('{');
+                for (key, secret) in table {
+                    if challenge_keys.contains(&&**key.get_ref()) {
+                        // An inline table cannot lose some of its lines and stay valid.
+                        collect_spans(if is_inline { value } else { secret }, &mut spans);
+                    }
+                }
+            }
+            _ => {}
+        }
+    }
+    remove_lines(text, spans)
+}
+
+/// The span of a table that is not inline is only its header or its key.
+fn collect_spans(value: &Spanned<DeValue>, spans: &mut Vec<Range<usize>>) {
+    spans.push(value.span());
+    match value.get_ref() {
+        DeValue::Table(table) => table.values().for_each(|value| collect_spans(value, spans)),
+        DeValue::Array(items) => items.iter().for_each(|value| collect_spans(value, spans)),
+        _ => {}
+    }
+}
+
+fn remove_lines(text: &str, spans: Vec<Range<usize>>) -> String {
+    let mut is_secret = vec![false; text.len()];
+    for span in spans {
+        is_secret[span].fill(true);
+    }
+    let mut kept: Vec<&str> = Vec::new();
+    let mut start = 0;
+    let mut follows_secret = false;
+    for line in text.split_inclusive('\n') {
+        let is_removed = is_secret[start..start + line.len()].contains(&true);
+        start += line.len();
+        let is_blank = |line: &str| line.trim().is_empty();
+        if is_removed {
+            // The last line of a multi-line string may start with `#` too.
+            let is_comment = |line: &mut &str| {
+                line.trim_start().starts_with('#')
+                    && !line.contains("\"\"\"")
+                    && !line.contains("'''")
+            };
+            while kept.pop_if(is_comment).is_some() {}
+        } else if !(follows_secret
+            && is_blank(line)
+            && kept.last().is_none_or(|last| is_blank(last)))
+        {
+            kept.push(line);
+        }
+        follows_secret = is_removed;
+    }
+    kept.concat()
+}

@@ -1,0 +1,121 @@
+//! A script as its author sees it: its text, where it has stopped, and a draft made from a run.
+
+use std::fmt;
+
+use frames::{
+    Frame,
+    action::{Action, ActionError},
+};
+use serde::{Deserialize, Serialize};
+use types::time::{US_PER_MS, VirtualTime};
+
+/// The most virtual time that all lines of a script may take together, in microseconds.
+pub const MAX_SCRIPT_US: u64 = 3_600_000 * US_PER_MS;
+/// The most events that a script may cause. A workload reaches this long before the hour is over.
+pub const MAX_SCRIPT_EVENTS: u64 = 1_000_000;
+/// The most actions of a run that can be turned into a script.
+pub const MAX_DRAFT_ACTIONS: usize = 200;
+
+/// How a figure or a challenge is edited and shared.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ScriptSource {
+    /// The script, without anything that gives away a challenge. `None` for a
+    /// [recorded figure](crate::shared_figure::SharedFigure).
+    pub text: Option<String>,
+    /// The URL fragment that contains the figure or the challenge, without its `solution`.
+    pub link: String,
+}
+
+/// The line at which a script has failed.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ScriptStop {
+    /// The 1-based line number, if the script is from a file.
+    pub line: Option<u32>,
+    pub text: String,
+    pub reason: StopReason,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum StopReason {
+    /// A condition did not hold within `ms` of virtual time.
+    Timeout {
+        ms: u64,
+        parts: Vec<ConditionPart>,
+    },
+    /// The peer, leader or message that an instruction refers to does not exist.
+    NoTarget,
+    Rejected(ActionError),
+    /// The script has exceeded [`MAX_SCRIPT_US`] or [`MAX_SCRIPT_EVENTS`].
+    TooLong,
+}
+
+/// An operand of `and`, `or` or `;` at the moment when its wait ended.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ConditionPart {
+    pub text: String,
+    pub holds: bool,
+    /// What holds instead, written as a condition. `None` if there is no value to report.
+    pub actual: Option<String>,
+}
+
+impl fmt::Display for ScriptStop {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { line, text, reason } = self;
+        if let Some(line) = line {
+            write!(f, "line {line}: ")?;
+        }
+        match reason {
+            StopReason::Timeout { .. } => write!(f, "timed out waiting for {text:?}"),
+            StopReason::NoTarget => write!(f, "{text:?} has no target"),
+            StopReason::Rejected(error) => write!(f, "{text:?}: {error}"),
+            StopReason::TooLong => write!(f, "{text:?}: the script is too long"),
+        }
+    }
+}
+
+/// The script that retells a run. It still lacks captions, which are in the author's language.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FigureDraft {
+    /// The names and values of the settings that are not the default.
+    pub settings: Vec<(String, String)>,
+    /// Whether the script repeats the run's timing, because no conditions lead to the same stages.
+    pub is_timed: bool,
+    pub stages: Vec<DraftStage>,
+}
+
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DraftStage {
+    /// The time of the stage in the user's run.
+    pub at: VirtualTime,
+    /// What the user did on the way to the stage.
+    pub actions: Vec<Action>,
+    pub lines: Vec<String>,
+    /// The stage in the script's own run.
+    pub frame: Frame,
+    /// Empty if `frame` shows what the user saw.
+    pub differences: Vec<Difference>,
+}
+
+/// A part of a stage that a script does not reproduce.
+#[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Difference {
+    Leader,
+    Logs,
+    Data,
+    Regions,
+    /// The results of the client's requests.
+    Results,
+}
+
+/// Why a run cannot be turned into a script.
+#[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub enum NoScript {
+    /// A script starts with empty disks, but the run does not.
+    SavedData,
+    /// No instruction performs this action.
+    NoInstruction(Action),
+    /// The run exceeds the limits of a script, or [`MAX_DRAFT_ACTIONS`].
+    TooLong,
+    /// The cluster rejects this line in every script that was tried.
+    Fails(String),
+}

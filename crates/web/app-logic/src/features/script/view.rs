@@ -1,0 +1,113 @@
+//! What the editor shows, and the texts about a line that has failed.
+
+use i18n::message;
+use protocol::script::{ConditionPart, ScriptStop, StopReason};
+
+use super::{Draft, editable, is_printable, stop};
+use crate::{
+    Page,
+    text::{Message, variants::describe_action_error},
+};
+
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct EditorView {
+    pub text: String,
+    /// Whether `text` differs from the script of the displayed run.
+    pub is_edited: bool,
+    /// Why `text` could not be run.
+    pub error: Option<String>,
+    /// The 1-based line of `text` that is invalid or has failed.
+    pub line: Option<u32>,
+    pub is_printable: bool,
+}
+
+/// The line at which the displayed run has stopped.
+#[derive(Debug, Clone, PartialEq, Eq)]
+pub struct StopView {
+    pub title: Message,
+    pub details: Vec<Message>,
+}
+
+impl EditorView {
+    /// Returns `None` if the displayed run has no script to edit.
+    #[must_use]
+    pub fn new(page: &Page) -> Option<Self> {
+        let draft = Draft::of(editable(&page.session)?, &page.memory)?;
+        let is_edited = draft.text != draft.ran;
+        // The editor does not show which file it is.
+        let error =
+            page.script.error.as_deref().map(|error| error.trim_start_matches("the file, "));
+        let line = match error {
+            Some(error) => {
+                error.strip_prefix("line ").and_then(|rest| rest.split(':').next()?.parse().ok())
+            }
+            None => stop(&page.session).and_then(|stop| find_line(stop, &draft.ran)),
+        };
+        Some(Self {
+            text: draft.text,
+            is_edited,
+            error: error.map(str::to_owned),
+            line,
+            is_printable: is_printable(&page.session),
+        })
+    }
+}
+
+/// The editor may show more or fewer lines than were run, because it hides a solution.
+fn find_line(stop: &ScriptStop, text: &str) -> Option<u32> {
+    let reported = stop.line?;
+    let matching = (1..).zip(text.lines()).filter(|(_, line)| line.contains(&stop.text));
+    Some(
+        matching
+            .map(|(number, _)| number)
+            .min_by_key(|number: &u32| number.abs_diff(reported))
+            .unwrap_or(reported),
+    )
+}
+
+impl StopView {
+    #[must_use]
+    pub fn new(page: &Page) -> Option<Self> {
+        let stop = stop(&page.session)?;
+        let shown = editable(&page.session).and_then(|source| Draft::of(source, &page.memory));
+        let line = shown.map_or(stop.line, |draft| find_line(stop, &draft.ran));
+        let mut details = describe_stop(stop);
+        let problem = details.remove(0);
+        let title = match line {
+            Some(line) => message!("script-line", line = line.to_string(), problem),
+            None => problem,
+        };
+        Some(Self { title, details })
+    }
+}
+
+/// Says what went wrong, and then what each part of a condition found.
+#[must_use]
+pub fn describe_stop(stop: &ScriptStop) -> Vec<Message> {
+    let text = stop.text.as_str();
+    match &stop.reason {
+        StopReason::Timeout { ms, parts } => {
+            let seconds = (*ms as f64 / 1_000.0).to_string();
+            let mut all = vec![message!("script-timeout", text, seconds)];
+            all.extend(parts.iter().map(describe_part));
+            if parts.iter().all(|part| part.holds) {
+                all.push(message!("script-too-brief"));
+            }
+            all
+        }
+        StopReason::NoTarget => vec![message!("script-no-target", text)],
+        StopReason::Rejected(error) => {
+            vec![message!("script-rejected", text), describe_action_error(error)]
+        }
+        StopReason::TooLong => vec![message!("script-too-long", text)],
+    }
+}
+
+fn describe_part(part: &ConditionPart) -> Message {
+    let text = part.text.as_str();
+    match &part.actual {
+        _ if part.holds => message!("script-part-holds", text),
+        Some(actual) => message!("script-part-actual", text, actual = actual.as_str()),
+        None => message!("script-part-fails", text),
+    }
+}

@@ -1,0 +1,49 @@
+//! A figure as panels for printing. Each panel is a page of its own that displays one stage, so it
+//! is drawn by the same components as the figure.
+
+use protocol::figure::Panel;
+
+use crate::{
+    Model, Page,
+    features::{embed::has_long_logs, map::StageMode},
+    run::Player,
+};
+
+#[derive(Debug, Clone, PartialEq)]
+pub struct PrintedPanel {
+    pub label: String,
+    pub caption: String,
+    pub has_logs: bool,
+    pub has_long_logs: bool,
+    pub has_data: bool,
+    pub model: Model,
+}
+
+impl PrintedPanel {
+    /// One panel for each stage that the displayed figure has reached.
+    #[must_use]
+    pub fn all(page: &Page) -> Vec<Self> {
+        let Some(figure) = page.session.recording() else {
+            return Vec::new();
+        };
+        let stages = figure.stages.all.iter().zip(figure.stage_frames.iter()).enumerate();
+        let panels = stages.map(|(index, (stage, frame))| {
+            let mut shown = Page { session: page.session.clone(), ..Page::default() };
+            shown.appearance = page.appearance.clone();
+            shown.stage.mode = page.stage.mode;
+            let mut player = Player::new(frame.clone().into(), false);
+            player.recording = Some(Box::new(figure.clone()));
+            shown.session.replace_player(Some(player));
+            shown.session.selected = None;
+            Self {
+                label: figure.stages.label(index),
+                caption: page.appearance.text(&stage.caption).to_owned(),
+                has_logs: StageMode::shown(&shown) == StageMode::Ring,
+                has_long_logs: has_long_logs(&shown),
+                has_data: page.session.needs_panel(Panel::Data),
+                model: Model { page: shown, ..Model::default() },
+            }
+        });
+        panels.collect()
+    }
+}

@@ -1,0 +1,92 @@
+use app_logic::features::{
+    script::{EditorView, ScriptMsg},
+    share::ShareMsg,
+};
+use i18n::key;
+use ui::{Button, Variant, field_value};
+use web_sys::HtmlTextAreaElement;
+use yew::prelude::*;
+
+use super::ScriptStop;
+use crate::hooks::{use_dispatch, use_selector, use_translation};
+
+/// A plain text area with the displayed script.
+#[component]
+pub fn ScriptTab() -> Html {
+    let t = use_translation();
+    let dispatch = use_dispatch();
+    let view = use_selector(EditorView::new);
+    let area = use_node_ref();
+    let problem = view.as_ref().as_ref().map(|view| (view.line, view.error.clone()));
+    use_effect_with((area.clone(), problem), |(area, problem)| {
+        if let (Some(area), Some((Some(line), _))) = (area.cast(), problem) {
+            select_line(&area, *line);
+        }
+    });
+    let Some(view) = &*view else {
+        return Html::default();
+    };
+    let oninput = dispatch.callback(|event: InputEvent| ScriptMsg::Edit(field_value(&event)));
+    let onkeydown = dispatch.on::<()>(ScriptMsg::Run).filter_reform(|event: KeyboardEvent| {
+        (event.key() == "Enter" && (event.ctrl_key() || event.meta_key())).then_some(())
+    });
+    let onkeydown = Callback::from(move |event| onkeydown.emit(event).unwrap_or_default());
+    let unrun = view.is_edited.then(|| AttrValue::from(t.t(key!("script-run-first"))));
+    html! {
+        <div class="script">
+            <textarea ref={area} class="field mono script__text" data-testid="script-text"
+                aria-label={t.t(key!("tab-script"))} spellcheck="false" autocapitalize="off"
+                autocomplete="off" value={view.text.clone()} {oninput} {onkeydown} />
+            if let Some(error) = &view.error {
+                <p class="script-problem" role="alert" tabindex="0" data-testid="script-error">
+                    { error }
+                </p>
+            } else {
+                <ScriptStop />
+            }
+            <div class="script__actions">
+                <Button small=true variant={Variant::Primary} test_id="script-run"
+                    title={t.t(key!("script-run-hint"))} onclick={dispatch.on(ScriptMsg::Run)}>
+                    { t.t(key!("script-run")) }
+                </Button>
+                <Button small=true test_id="script-download"
+                    onclick={dispatch.on(ScriptMsg::Download)}>
+                    { t.t(key!("script-download")) }
+                </Button>
+                <Button small=true test_id="script-share" disabled_reason={unrun.clone()}
+                    onclick={dispatch.on(ShareMsg::LinkScript)}>
+                    { t.t(key!("share-open")) }
+                </Button>
+                if view.is_printable {
+                    <Button small=true test_id="script-print" disabled_reason={unrun}
+                        onclick={dispatch.on(ScriptMsg::ShowPanels(true))}>
+                        { t.t(key!("script-print")) }
+                    </Button>
+                }
+                if view.is_edited {
+                    <Button small=true variant={Variant::Quiet} test_id="script-discard"
+                        onclick={dispatch.on(ScriptMsg::Discard)}>
+                        { t.t(key!("script-discard")) }
+                    </Button>
+                }
+            </div>
+        </div>
+    }
+}
+
+/// Selects the 1-based `line`, and scrolls it into view.
+fn select_line(area: &HtmlTextAreaElement, line: u32) {
+    let text = area.value();
+    let mut lines = text.split_inclusive('\n');
+    let before: String = lines.by_ref().take((line as usize).saturating_sub(1)).collect();
+    let selected = lines.next().unwrap_or_default().trim_end();
+    // Lines wrap, so only the browser knows how far down this one is.
+    area.set_value(&format!("{before}{selected}"));
+    let bottom = area.scroll_height();
+    area.set_value(&text);
+    let length = |text: &str| text.encode_utf16().count() as u32;
+    let _ = area.focus();
+    let _ = area.set_selection_range(length(&before), length(&before) + length(selected));
+    let overflow = bottom - area.client_height();
+    area.set_scroll_top(if overflow > 0 { overflow + area.client_height() / 3 } else { 0 });
+}

@@ -1,0 +1,29 @@
+tab-script = Script
+script-run = Run
+script-run-hint = Run the script (Ctrl+Enter)
+script-run-first = Run the edited script first.
+script-download = Download
+script-print = Print
+script-discard = Discard changes
+
+script-stopped-before = The script stopped on the way to ({ $stage }).
+script-stopped-note = This is the cluster when the line failed.
+script-line = Line { $line }: { $problem }
+script-timeout = `{ $text }` did not hold within { $seconds } s.
+script-too-brief = It has not held for as long as `for` requires.
+script-no-target = `{ $text }` has no target. The replica, leader or message does not exist at this moment.
+script-rejected = `{ $text }` was rejected.
+script-too-long = `{ $text }` exceeds the limit of a script: one hour and 1,000,000 events.
+script-part-holds = `{ $text }` holds.
+script-part-fails = `{ $text }` does not hold.
+script-part-actual = Instead of `{ $text }`, found `{ $actual }`.
+
+script-new-title = My figure
+script-caption-action = We { $action }.
+script-timed = This script repeats your timing, because no conditions led to the same stages. It may fail in a later release.
+script-differs = Stage ({ $stage }) differs from what you saw in: { $what }.
+script-differs-leader = the leader
+script-differs-logs = the logs
+script-differs-data = the data
+script-differs-regions = the regions
+script-differs-results = the results of requests

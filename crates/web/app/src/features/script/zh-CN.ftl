@@ -1,0 +1,29 @@
+tab-script = 脚本
+script-run = 运行
+script-run-hint = 运行脚本（Ctrl+Enter）
+script-run-first = 请先运行修改后的脚本。
+script-download = 下载
+script-print = 打印
+script-discard = 放弃修改
+
+script-stopped-before = 脚本在到达 ({ $stage }) 之前停止。
+script-stopped-note = 这是该行失败时的集群。
+script-line = 第 { $line } 行：{ $problem }
+script-timeout = `{ $text }` 在 { $seconds } 秒内未成立。
+script-too-brief = 它持续的时间未达到 `for` 的要求。
+script-no-target = `{ $text }` 没有目标。此刻不存在相应的副本、Leader 或消息。
+script-rejected = `{ $text }` 被拒绝。
+script-too-long = `{ $text }` 超出了脚本的上限：一小时、1,000,000 个事件。
+script-part-holds = `{ $text }` 成立。
+script-part-fails = `{ $text }` 不成立。
+script-part-actual = 期望 `{ $text }`，实际为 `{ $actual }`。
+
+script-new-title = 我的图解
+script-caption-action = 我们{ $action }。
+script-timed = 没有条件能得到相同的阶段，因此脚本重复了你操作的时间。它在以后的版本中可能失败。
+script-differs = 阶段 ({ $stage }) 与你看到的不同之处：{ $what }。
+script-differs-leader = Leader
+script-differs-logs = 日志
+script-differs-data = 数据
+script-differs-regions = Region
+script-differs-results = 请求的结果
