@@ -250,7 +250,10 @@ async fn stage_logs_and_timeline_can_be_exported_as_svg_and_png() -> Result<()> 
                     "png" => bytes.starts_with(b"\x89PNG") && bytes.len() > 20_000,
                     _ => {
                         let text = String::from_utf8(bytes)?;
-                        text.starts_with("<svg") && text.contains("S1")
+                        let is_still = text.contains("animation:none!important");
+                        // The browser drops a shorthand with a variable if a longhand follows it.
+                        let has_borders = !text.contains("border-top-style: ;");
+                        text.starts_with("<svg") && text.contains("S1") && is_still && has_borders
                     }
                 };
                 ensure!(is_image, "the {format} of the {part} is empty");

@@ -9,7 +9,7 @@ use app_logic::{
         notices::describe_page_notice,
         playback::PlayerMsg,
         script::{EditorView, ScriptMsg, StopView},
-        share::{ShareMsg, SharedMoment, Subject},
+        share::{self, ShareMsg, SharedMoment, Subject},
         side_panel::{SidePanelMsg, SidePanelView, Tab},
     },
     model::PrintedPanel,
@@ -259,6 +259,17 @@ fn stage_parameter_opens_that_stage() {
     let browser = open("scenario=figure-8&stage=x");
     assert!(caption(&browser).starts_with("(a) "));
     assert!(format!("{:?}", browser.page.session.notices).contains("a, b, c, d"));
+}
+
+#[test]
+fn picture_has_the_title_and_only_a_caption_that_applies() {
+    let mut browser = drop_file(FIGURE);
+    browser.send(PlayerMsg::ShowWaypoint(2));
+    assert_eq!(share::title(&browser.page).as_deref(), Some("A leader fails"));
+    assert_eq!(share::stage_caption(&browser.page).as_deref(), Some("S3 takes over."));
+    let now = browser.page.session.frame().expect("a frame").now;
+    browser.send(PlayerMsg::Scrub(now.prev()));
+    assert_eq!(share::stage_caption(&browser.page), None);
 }
 
 #[test]

@@ -89,7 +89,8 @@ pub fn describe_stop(stop: &ScriptStop) -> Vec<Message> {
         StopReason::Timeout { ms, parts } => {
             let seconds = (*ms as f64 / 1_000.0).to_string();
             let mut all = vec![message!("script-timeout", text, seconds)];
-            all.extend(parts.iter().map(describe_part));
+            let (held, failed): (Vec<_>, Vec<_>) = parts.iter().partition(|part| part.holds);
+            all.extend(failed.into_iter().chain(held).map(describe_part));
             if parts.iter().all(|part| part.holds) {
                 all.push(message!("script-too-brief"));
             }

@@ -27,6 +27,8 @@ const NESTED_IMAGE_DELAY_MS: u32 = 200;
 
 /// Selects the controls, which are omitted from the image.
 const CONTROLS: &str = ".button, .stage__menu-button";
+/// Otherwise an image shows the start of each animation, such as a cell before it has grown.
+const STILL_STYLE: &str = "*,::before,::after{animation:none!important}";
 const PAGE_STYLE: &str =
     "font:400 14px/1.4 var(--font-ui);color:var(--text);background:var(--surface)";
 
@@ -107,7 +109,7 @@ fn render_svg(source: &Element, title: &str, caption: Option<&str>) -> Result<Sv
     // Slides always use the light theme.
     let text = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" {size} data-theme=\"light\">\
-         <style><![CDATA[{css}]]></style><foreignObject {size}>{content}</foreignObject></svg>"
+         <style><![CDATA[{css}{STILL_STYLE}]]></style><foreignObject {size}>{content}</foreignObject></svg>"
     );
     Ok(Svg { text, width, height })
 }
