@@ -58,7 +58,8 @@ pub enum NamedRun {
     Test(String),
     /// The demo of the injected bug with this name.
     Bug(String),
-    /// The file at this URL, or [in this fragment](crate::run::url::is_script_link). It may turn out to be a lesson or a challenge.
+    /// The file at this URL, or [in this fragment](crate::run::url::is_script_link). It may turn
+    /// out to be a lesson or a challenge.
     File(String),
     /// The recording at this URL.
     Recording(String),

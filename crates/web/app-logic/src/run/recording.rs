@@ -53,7 +53,7 @@ pub(crate) struct RecordingKey {
     /// For the replay worker.
     pub(crate) request: RequestId,
     pub(crate) id: RunId,
-    /// What follows the URL of the cluster. It is empty for a recording that does not fit in a link.
+    /// What follows the URL of the cluster. It is empty for a recording too long for a link.
     pub(crate) url: String,
     /// The encoded run, unless it is too large. With it, a history entry also reopens what no URL
     /// can name, such as a dropped file.

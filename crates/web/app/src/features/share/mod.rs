@@ -62,7 +62,8 @@ fn Share() -> Html {
             { more }
             if is_printable {
                 <div class="share__row">
-                    <Button test_id="share-print" onclick={dispatch.on(ScriptMsg::ShowPanels(true))}>
+                    <Button test_id="share-print"
+                        onclick={dispatch.on(ScriptMsg::ShowPanels(true))}>
                         { t.t(key!("script-print")) }
                     </Button>
                     <span class="muted">{ t.t(key!("share-print-more")) }</span>

@@ -109,7 +109,8 @@ fn render_svg(source: &Element, title: &str, caption: Option<&str>) -> Result<Sv
     // Slides always use the light theme.
     let text = format!(
         "<svg xmlns=\"http://www.w3.org/2000/svg\" {size} data-theme=\"light\">\
-         <style><![CDATA[{css}{STILL_STYLE}]]></style><foreignObject {size}>{content}</foreignObject></svg>"
+         <style><![CDATA[{css}{STILL_STYLE}]]></style>\
+         <foreignObject {size}>{content}</foreignObject></svg>"
     );
     Ok(Svg { text, width, height })
 }
