@@ -72,7 +72,8 @@ fn actual_values_are_conditions_that_hold() {
     let wrong = "leads(S2|S3) or campaigns(S1) or leaders = 2 or leader(R1) = S2 \
         or disks(6@6) = none or match(S1 -> S2) = 99 or match(S2 -> S1) = 1 or last(S1 S2) >= 99 \
         or op(w) = done or get(k) = w or connected or up(S3) or same-logs or members(R1) = S1 \
-        or peers = S1 or regions = 2 or version(R1) = 9 or conf-ver(R1) = 9 or held = 1 within 1 ms";
+        or peers = S1 or regions = 2 or version(R1) = 9 or conf-ver(R1) = 9 \
+        or held = 1 within 1 ms";
     let run = run_until_failure(&read(&format!("{setup} '{wrong}']")), RULE_REGISTRIES, |_| ());
     let StopReason::Timeout { parts, .. } = run.expect("it runs").stop.expect("it stops").reason
     else {
