@@ -120,7 +120,7 @@ impl FakeConductor {
             ToConductor::Show(region) => self.sim.conductor_mut().select_region(region),
             ToConductor::ShowMap(shows_map) => self.shows_map = shows_map,
             ToConductor::Script { lines, line_numbers, .. } => {
-                self.run_script(lines, &line_numbers)
+                self.run_script(lines, &line_numbers);
             }
             ToConductor::PlayScript(lines) => self.start_task(lines),
             other => return self.answer(other),
