@@ -109,6 +109,7 @@ mod nightly {
 
     #[test]
     #[ignore = "slow: more seeds"]
+    #[expect(clippy::print_stdout, reason = "the counts are a measurement")]
     fn most_runs_of_the_random_user_become_scripts() {
         for min_pause_ms in [1_500, 0] {
             let mut counts: BTreeMap<Outcome, u32> = BTreeMap::new();
