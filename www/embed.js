@@ -53,6 +53,10 @@
   // Offset of the bottom edge from the top of the page. Ignores transforms, because slides are
   // scaled.
   function bottomOffset(element) {
+    // The offsets of its children include the margin of a static body, but its own do not.
+    if (element === document.body && getComputedStyle(element).position === "static") {
+      return Math.round(element.getBoundingClientRect().bottom + scrollY);
+    }
     let edge = element.offsetHeight;
     for (let box = element; box; box = box.offsetParent) {
       edge += box.offsetTop + (box === element ? 0 : box.clientTop);

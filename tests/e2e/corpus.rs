@@ -189,6 +189,8 @@ async fn clusters_with_one_name_are_listed_opened_and_deleted() -> Result<()> {
             .await?;
         page.click(&by("cluster-delete-yes")).await?;
         page.wait_until_hidden(&by("stored-cluster").with("cluster", "default")).await?;
+        let focused = "return document.activeElement.closest('li')?.dataset.cluster ?? ''";
+        ensure!(page.eval::<String>(focused, &[]).await? == "default-2");
         profile.expect_unchanged("rp-e", &read(25, "clusters/default.json")?).await?;
         let page = profile.open("").await?;
         page.wait_for_leader().await?;

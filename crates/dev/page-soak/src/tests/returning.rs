@@ -11,6 +11,7 @@ use app_logic::{
         finder::FinderMsg,
         lessons::{LessonMsg, course::CourseMsg, saved_progress},
         playback::{PlaybackMsg, PlayerMsg},
+        presenter::PresenterMsg,
         search::SearchMsg,
         settings::AppearanceMsg,
         share::{ShareMsg, SharedMoment},
@@ -262,14 +263,38 @@ fn back_leaves_a_pasted_link_and_a_dropped_file() {
     assert!(!browser.page.session.is_away());
 }
 
+#[test]
+fn truncated_link_leaves_a_figure_at_its_stage() {
+    let mut browser = open("?scenario=figure-8");
+    browser.send(PlayerMsg::ShowWaypoint(2));
+    let left = describe_run(&browser.page);
+    browser.paste_fragment("#run=AAAA");
+    assert_eq!((describe_run(&browser.page), browser.page.session.notices.len()), (left, 1));
+}
+
+#[test]
+fn presenter_belongs_to_its_history_entry() {
+    let mut browser = open("");
+    browser.send(PlayerMsg::Open(OtherRun::BuiltIn(FIGURES[0].to_owned())));
+    browser.send(PresenterMsg::Enter);
+    browser.go(-1);
+    assert!(!browser.page.presenter.on);
+    browser.go(1);
+    assert!(browser.page.presenter.on);
+}
+
 /// The full page to which *Explore* leads from an embed on another site.
 fn explore(embed: &mut Browser) -> Browser {
+    open(&explore_url(embed))
+}
+
+fn explore_url(embed: &mut Browser) -> String {
     let FullPage { url, shows } = FullPage::new(&embed.page);
     if shows == Shows::Screen {
-        return open(&url);
+        return url;
     }
     embed.send(HostMsg::Explore);
-    open(&embed.destination.take().expect("the tab gets a URL"))
+    embed.destination.take().expect("the tab gets a URL")
 }
 
 #[test]
@@ -294,8 +319,45 @@ fn explore_opens_what_is_on_the_screen() {
         embed.send(PlayerMsg::Scrub(VirtualTime::new(300_000)));
         assert_eq!(screen(&explore(&mut embed)), screen(&embed), "the past of {disks}");
     }
+}
+
+#[test]
+fn explore_takes_predictions_along() {
+    let mut embed = open(&format!("?embed=1&lesson={LESSON}&step=3"));
+    embed.send(LessonMsg::Press(Press::Answer(1)));
+    assert_eq!(
+        explore(&mut embed).page.lessons.open.as_ref().and_then(|view| view.chosen),
+        Some(1)
+    );
+}
+
+#[test]
+fn explored_moves_are_those_of_the_challenge_unless_it_has_others() {
+    let crash = |store| Msg::Act(Action::Crash { store: StoreId::new(store) });
+    let work = |browser: &Browser| {
+        let view = ChallengeView::new(&browser.page).expect("the challenge is open");
+        (browser.page.session.challenge.moves, view.hints.len())
+    };
+    let reopen = |browser: &mut Browser| {
+        browser.send(PlayerMsg::GoHome);
+        browser.send(Msg::Navigate(challenge_url(&browser.page.session.address, CHALLENGES[0])));
+    };
     let mut embed = open("?embed=1&scenario=challenge-second-vote");
-    embed.send(Msg::Act(Action::Crash { store: StoreId::new(2) }));
-    let view = ChallengeView::new(&explore(&mut embed).page).expect("the challenge opens");
-    assert_eq!(view.restored_moves, 1);
+    embed.send(crash(2));
+    embed.send(ChallengeMsg::Hint);
+    let url = explore_url(&mut embed);
+    let mut first = open(&url);
+    assert_eq!(work(&first), (1, 1));
+    first.send(crash(3));
+    first.reload();
+    assert_eq!(work(&first), (2, 1));
+    reopen(&mut first);
+    assert_eq!(work(&first), (2, 1));
+
+    let mut second = Tab { storage: first.tab.storage.clone(), ..Tab::new(&url) }.into_browser();
+    second.handle(Event::Loaded);
+    second.reload();
+    assert_eq!(work(&second), (1, 1));
+    reopen(&mut second);
+    assert_eq!(work(&second), (2, 1));
 }

@@ -139,7 +139,7 @@ mod tests {
     use types::raft::Preset;
 
     use super::*;
-    use crate::run::setup::known_name;
+    use crate::{Overlay, fixtures::frame, run::setup::known_name, testing};
 
     fn stored(name: &str) -> StoredCluster {
         let contents = Ok(ClusterSummary { preset: Preset::Raft, stores: 5, operations: 0 });
@@ -173,6 +173,28 @@ mod tests {
                 (None, true)
             ]
         );
+    }
+
+    #[test]
+    fn cluster_behind_a_lesson_is_that_of_this_tab() {
+        let mut model = testing::open_page_at_url("", frame(1_000));
+        let url = model.session.address.lesson_url(Some("partition"));
+        testing::dispatch(&mut model, Msg::Navigate(url));
+        let row = ClusterRow::new(&stored("default"), &model);
+        assert_eq!(row.badge, Some(message!("clusters-current")));
+        assert_eq!(row.open, Some(PlayerMsg::GoHome.into()));
+        assert_eq!(row.undeletable_reason, Some(key!("clusters-open-another")));
+    }
+
+    #[test]
+    fn import_is_listed_as_this_tab_and_listed_again_when_it_ends() {
+        let mut model = testing::page_at_url("");
+        testing::receive_hello(&mut model);
+        testing::dispatch(&mut model, Msg::Open(Overlay::Clusters));
+        let original = StoredCluster { is_open: true, ..stored("default.e26") };
+        assert_eq!(ClusterRow::new(&original, &model).badge, Some(message!("clusters-current")));
+        let effects = testing::receive_opened(&mut model);
+        assert!(testing::sent(&effects).contains(&ToConductor::ListClusters));
     }
 
     #[test]

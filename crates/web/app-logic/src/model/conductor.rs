@@ -250,7 +250,11 @@ impl Model {
             }
             Purpose::Undo => self.on_move_undone(link),
             Purpose::Explore => {
-                self.request(Effect::FinishExplore(Some(explore::url_of_run(self, link))));
+                let url = explore::url_of_run(self, link);
+                if url.is_none() {
+                    self.page.session.notify(PageNotice::TooLong);
+                }
+                self.request(Effect::FinishExplore(url));
             }
             Purpose::Moves => {
                 // They are about the run with the bug, and would seem to be about the replay.

@@ -25,6 +25,11 @@ impl Model {
             self.page.overlay = Some(Overlay::DiscardCopy(Box::new(msg)));
             return;
         }
+        // A second attempt to leave does not wait, in case the worker hangs.
+        if msg.leaves_sandbox() && self.autosave.exit.take().is_none() && self.is_saving_move() {
+            self.autosave.exit = Some(msg);
+            return;
+        }
         let session = &mut self.page.session;
         if msg.uses_displayed_run() && session.is_opening_run() {
             session.cancel_jobs();

@@ -90,6 +90,9 @@ impl Model {
         self.request(ScriptMsg::Sync);
         self.request(HostMsg::Sync);
         self.drain_requests();
+        self.autosave_challenge();
+        self.finish_exit();
+        self.drain_requests();
         let shows_map = StageMode::shown(self) == StageMode::Map;
         self.page.session.set_shows_map(shows_map);
         self.sync_history();

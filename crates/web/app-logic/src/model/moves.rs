@@ -6,9 +6,12 @@ use serde::{Deserialize, Serialize};
 use types::{event::EventId, time::VirtualTime};
 
 use crate::{
-    Model, Page,
+    Model, Msg, Page,
     features::challenges::{Attempt, ChallengeMsg},
-    model::view::{View, actions_key},
+    model::{
+        navigation::Route,
+        view::{View, actions_key},
+    },
     run::{
         ChallengeRun, RunId, Standing,
         memory::work_key,
@@ -46,6 +49,8 @@ pub(super) struct Autosave {
     /// Whether another tab has saved this challenge since the user's last move here. Time that
     /// merely passes in this tab must not replace those moves.
     is_superseded: bool,
+    /// The message that leaves the challenge, while it waits for the last move to be saved.
+    pub(super) exit: Option<Msg>,
 }
 
 /// The state of a challenge when the page requested its recording.
@@ -75,12 +80,31 @@ impl Model {
         self.session.id.clone().filter(|id| matches!(id, RunId::Challenge(_)))
     }
 
+    /// The moves in a link become those of the challenge `run`, unless that would replace others.
+    /// Then they are a second attempt, to which only the link leads.
+    pub(super) fn choose_attempt(&mut self, run: RunId, route: Route) -> RunId {
+        let Some(linked) = &self.session.setup.moves else {
+            return run;
+        };
+        let second = RunId::of_second_attempt(&self.session, linked);
+        let saved = |run| self.memory.get::<SavedMoves>(&work_key(run));
+        let is_taken = saved(&run).is_some_and(|saved| saved.moves > 0);
+        if saved(&second).is_some() || is_taken && route == Route::Link {
+            return second;
+        }
+        if route == Route::Link {
+            self.forget(work_key(&run));
+        }
+        run
+    }
+
     /// Loads what is saved about the challenge `run`. Returns whether it has moves to replay.
     pub(super) fn restore_moves(&mut self, run: &RunId) -> bool {
         let Page { session, memory, .. } = &mut self.page;
         let linked = session.setup.moves.clone().map(|linked| SavedMoves {
             recording: linked.recording,
             moves: linked.count,
+            hints: linked.hints,
             ..SavedMoves::default()
         });
         let saved: SavedMoves = memory.get(&work_key(run)).or(linked).unwrap_or_default();
@@ -117,6 +141,26 @@ impl Model {
         if has_moved && !is_busy && autosave.is_due(request, frame) {
             autosave.request = Some(request);
             session.query(Purpose::Autosave, Query::Moves);
+        }
+    }
+
+    /// Whether leaving the challenge now could lose a move.
+    pub(super) fn is_saving_move(&self) -> bool {
+        let is_unsaved = |purpose: &Purpose| {
+            matches!(
+                purpose,
+                Purpose::Act | Purpose::Submit | Purpose::Setting(_) | Purpose::Autosave
+            )
+        };
+        self.challenge_id().is_some()
+            && self.session.is_open()
+            && self.session.queries.pending.values().any(is_unsaved)
+    }
+
+    /// Leaves the challenge, if the user has only been waiting for its moves to be saved.
+    pub(super) fn finish_exit(&mut self) {
+        if !self.is_saving_move() {
+            self.requests.extend(self.autosave.exit.take().map(Into::into));
         }
     }
 

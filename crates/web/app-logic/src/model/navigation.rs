@@ -75,6 +75,10 @@ impl Model {
     pub(super) fn on_navigated(&mut self, entry: HistoryEntry) {
         if has_history(&self.session) {
             let setup = self.navigation.arrive(entry);
+            // Only the fragment can be new. If it is no link, it says nothing about the position.
+            if !setup.has_link {
+                self.navigation.route = Route::History;
+            }
             self.request(LifecycleMsg::Visit(Box::new(setup)));
         } else if entry.setup != *self.session.setup {
             self.request(Effect::Reload);
@@ -126,6 +130,7 @@ impl Model {
             || session.queries.is_pending(&Purpose::File)
             || self.course.wanted.is_some();
         session.deferred.run.is_some()
+            || self.autosave.exit.is_some()
             || matches!(self.overlay, Some(Overlay::DiscardCopy(_)))
             || is_loading && !matches!(session.displayed, Displayed::Sandbox(_))
     }

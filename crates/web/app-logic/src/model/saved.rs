@@ -47,6 +47,8 @@ impl Model {
             return;
         };
         let route = self.navigation.route_to(&run);
+        let run = self.choose_attempt(run, route);
+        self.page.session.id = Some(run.clone());
         let options = &self.session.setup.options;
         let is_set_by_link = route == Route::Link && options.sets_position();
         let mut view = self.saved_view(&run, route).filter(|_| !is_set_by_link);
@@ -84,6 +86,10 @@ impl Model {
         if let Some(step) = requested.filter(|step| *step != progress.step) {
             (progress.step, progress.tasks_done) = (step, 0);
         }
+        if let Some(linked) = setup.progress.clone().filter(|_| !is_return) {
+            progress.tasks_done = linked.tasks_done;
+            progress.answers.extend(linked.answers);
+        }
         if let Origin::Lesson { step, .. } = &mut page.session.origin
             && std::mem::replace(step, progress.step) != progress.step
         {
@@ -95,7 +101,6 @@ impl Model {
     /// Saves what the latest event has changed.
     pub(super) fn save_changes(&mut self) {
         self.save_view();
-        self.autosave_challenge();
         if std::mem::take(&mut self.page.lessons.has_unsaved_progress)
             && let Some(run @ RunId::Lesson(_)) = &self.session.id
         {

@@ -16,12 +16,13 @@ use types::{
     time::VirtualTime,
 };
 
-use super::{moves::SavedMoves, view::View};
+use super::{HistoryEntry, moves::SavedMoves, view::View};
 use crate::{
     Effect, Event, Model, Msg, Overlay, Preferences,
     commands::{self, tests::dispatch_actions},
     features::{
         challenges::{ChallengeMsg, ChallengeView, start_over},
+        embed::HostMsg,
         guide,
         inspector::Section,
         lessons::tests::with_lesson_step,
@@ -34,6 +35,7 @@ use crate::{
     run::{
         Origin, RunId,
         memory::{Lifetime, Memory, WORK_VERSION, tab_key, work_key},
+        notices::PageNotice,
         setup::Setup,
         speed::Speed,
     },
@@ -307,6 +309,46 @@ fn moves_are_not_restored_into_an_edited_challenge() {
     assert_eq!(role("before = ['campaign S2']"), "simulated");
     assert_eq!(role("settings = { stores = 3 }\nbefore = ['campaign S1']"), "simulated");
     assert_eq!(role("caption = 'A new text'\nbefore = ['campaign S1']"), "continued");
+}
+
+#[test]
+fn leaving_waits_for_the_last_move() {
+    let mut model = start_challenge(&Memory::default(), SCRIPT);
+    let messages = sent(&dispatch(&mut model, Msg::Act(Action::Crash { store: S3 })));
+    let Some(ToConductor::Act { id, .. }) = messages.last() else { panic!("{messages:?}") };
+    assert!(!dispatch(&mut model, PlayerMsg::GoHome).contains(&Effect::StartWorker));
+    let acted = FromConductor::Acted { id: *id, result: Ok(ActionOutcome::Done) };
+    let messages = receive(&mut model, acted);
+    assert!(model.session.is_challenge());
+    assert_eq!(lasting_entries(record(&mut model, &messages, vec![7])).len(), 1);
+    assert!(!model.session.is_away());
+}
+
+#[test]
+fn second_attempt_to_leave_does_not_wait() {
+    let mut model = start_challenge(&Memory::default(), SCRIPT);
+    dispatch(&mut model, Msg::Act(Action::Crash { store: S3 }));
+    dispatch(&mut model, PlayerMsg::GoHome);
+    dispatch(&mut model, PlayerMsg::GoHome);
+    assert!(!model.session.is_away());
+}
+
+#[test]
+fn embed_reloads_only_for_another_url() {
+    let mut model = page_at_url("embed=1");
+    for (query, effects) in [("embed=1", vec![]), ("embed=1&stores=3", vec![Effect::Reload])] {
+        let entry = HistoryEntry { setup: Setup::from_query(query), state: None };
+        assert_eq!(model.update(Event::Navigated(Box::new(entry)), 0.0), effects);
+    }
+}
+
+#[test]
+fn explore_refuses_a_run_that_no_url_can_hold() {
+    let mut model = testing::open_page_at_url("embed=1", frame(1_000));
+    let request = dispatch(&mut model, HostMsg::Explore);
+    let effects = testing::answer(&mut model, &request, ReplayResult::Link(vec![7; 400_000]));
+    assert!(effects.contains(&Effect::FinishExplore(None)));
+    assert_eq!(model.session.notices[0].what, PageNotice::TooLong);
 }
 
 #[test]

@@ -120,11 +120,11 @@ impl View {
     }
 
     /// Leaves out what belongs to the history entry, rather than to the run.
-    fn for_route(self, route: Route) -> Self {
+    fn for_route(self, route: Route, is_presenting: bool) -> Self {
         if route == Route::History {
             return self;
         }
-        let [is_presenting, shows_finder, is_saved, shows_deletion] = [false; 4];
+        let [shows_finder, is_saved, shows_deletion] = [false; 3];
         Self { is_presenting, shows_finder, is_saved, shows_deletion, quiz: None, ..self }
     }
 }
@@ -146,7 +146,7 @@ pub(super) fn actions_key(run: &RunId) -> String {
 
 impl Model {
     pub(super) fn saved_view(&self, run: &RunId, route: Route) -> Option<View> {
-        Some(self.memory.get::<View>(&view_key(run))?.for_route(route))
+        Some(self.memory.get::<View>(&view_key(run))?.for_route(route, self.presenter.on))
     }
 
     /// Forgets the view of a deleted cluster whose name a new one has taken.
@@ -274,7 +274,7 @@ impl Model {
         page.side_panel = view.side_panel;
         page.inspector.sections = view.sections;
         page.stage.mode = view.stage;
-        page.presenter.on |= view.is_presenting;
+        page.presenter.on = view.is_presenting;
         if let Some(store) = view.selected.filter(|store| page.cluster().store(*store).is_some()) {
             page.session.selected = Some(store);
         }

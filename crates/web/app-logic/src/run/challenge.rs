@@ -31,25 +31,6 @@ pub(crate) struct ChallengeRun {
     pub(crate) is_won: Option<bool>,
 }
 
-/// The moves that an embed passes to a full page which cannot read its storage. They are in the
-/// fragment, as in `#run=…&moves=3`.
-#[derive(Debug, Clone, PartialEq, Eq)]
-pub(crate) struct LinkedMoves {
-    pub(crate) recording: Vec<u8>,
-    pub(crate) count: usize,
-}
-
-impl LinkedMoves {
-    pub(crate) fn parse(recording: Vec<u8>, fragment: &str) -> Option<Self> {
-        let count = fragment.split('&').find_map(|pair| pair.strip_prefix("moves="))?;
-        Some(Self { recording, count: count.parse::<u16>().ok()?.into() })
-    }
-
-    pub(crate) fn to_fragment(&self) -> String {
-        format!("{}&moves={}", encode_fragment(&self.recording), self.count)
-    }
-}
-
 impl Session {
     /// Whether the user has a goal to reach.
     pub const fn is_challenge(&self) -> bool {

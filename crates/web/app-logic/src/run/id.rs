@@ -5,7 +5,7 @@ use std::fmt::{self, Display};
 use protocol::{ClusterName, OtherRun};
 use types::{codec, time::VirtualTime};
 
-use crate::run::{Origin, Session, setup::url};
+use crate::run::{LinkedMoves, Origin, Session, setup::url};
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub enum RunId {
@@ -31,11 +31,16 @@ impl RunId {
             }
             (Origin::Lesson { id, .. }, _) => Some(Self::Lesson(id.clone())),
             _ if session.is_challenge() && session.can_restore_moves() => {
-                Some(Self::Challenge(hash_challenge(session)))
+                Some(Self::Challenge(hash_challenge(session, None)))
             }
             _ if setup.embed => None,
             _ => Some(Self::Cluster(session.address.cluster.clone())),
         }
+    }
+
+    /// An attempt at the session's challenge beside the usual one, which starts from `moves`.
+    pub(crate) fn of_second_attempt(session: &Session, moves: &LinkedMoves) -> Self {
+        Self::Challenge(hash_challenge(session, Some(&moves.recording)))
     }
 
     pub(super) fn of_recording(run: &OtherRun) -> Self {
@@ -45,7 +50,7 @@ impl RunId {
 
 /// Hashes only texts and numbers that users have written, so that every release gets the same
 /// result. Hints and captions are left out, because they do not change the run.
-fn hash_challenge(session: &Session) -> u64 {
+fn hash_challenge(session: &Session, linked_moves: Option<&[u8]>) -> u64 {
     let Session { setup, address, origin, goal, .. } = session;
     let script = session.script().map(|script| (&script.lines, &script.sequel));
     let recording = if let Origin::Recording(run) = origin { Some(run) } else { None };
@@ -56,7 +61,7 @@ fn hash_challenge(session: &Session) -> u64 {
         setup.options.at.map(VirtualTime::get),
         goal,
         address.allow_parameter(),
-        setup.moves.as_ref().map(|moves| &moves.recording),
+        linked_moves,
     ))
 }
 

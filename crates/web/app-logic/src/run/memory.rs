@@ -48,6 +48,14 @@ pub(crate) fn tab_key(name: &str) -> String {
     format!("tab {name}")
 }
 
+pub(super) fn encode(value: &impl Serialize) -> String {
+    BASE64_URL_SAFE_NO_PAD.encode(codec::encode(value))
+}
+
+pub(super) fn decode<T: DeserializeOwned>(text: &str) -> Option<T> {
+    codec::decode(&BASE64_URL_SAFE_NO_PAD.decode(text).ok()?).ok()
+}
+
 #[derive(Debug, Clone, PartialEq, Eq, Default)]
 pub struct Memory {
     entries: BTreeMap<String, String>,
@@ -64,12 +72,12 @@ impl FromIterator<(String, String)> for Memory {
 impl Memory {
     /// Returns `None` if the entry is missing or unreadable.
     pub(crate) fn get<T: DeserializeOwned>(&self, key: &str) -> Option<T> {
-        codec::decode(&BASE64_URL_SAFE_NO_PAD.decode(self.entries.get(key)?).ok()?).ok()
+        decode(self.entries.get(key)?)
     }
 
     /// Returns the effect that stores `value`, unless the entry has it already.
     pub(crate) fn put(&mut self, key: String, value: &impl Serialize) -> Option<Effect> {
-        self.set(key, Some(BASE64_URL_SAFE_NO_PAD.encode(codec::encode(value))))
+        self.set(key, Some(encode(value)))
     }
 
     /// Like [`Self::put`], for an encoded value. `None` removes the entry.

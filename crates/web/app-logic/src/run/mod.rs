@@ -35,6 +35,7 @@ pub(crate) mod effect;
 pub mod history;
 mod id;
 mod jobs;
+mod linked_work;
 mod live;
 pub mod memory;
 pub mod notices;
@@ -60,6 +61,11 @@ pub mod url;
 mod wait;
 mod waypoints;
 
+pub(crate) use self::{
+    challenge::ChallengeRun,
+    linked_work::{LinkedMoves, parse_progress, progress_fragment},
+    player::is_same_instant,
+};
 pub use self::{
     challenge::Standing,
     content::{Content, NamedRun},
@@ -74,10 +80,6 @@ pub use self::{
     storage::Storage,
     wait::{DownloadProblem, DownloadProblemKind},
     waypoints::{Waypoint, WaypointPosition, WaypointText},
-};
-pub(crate) use self::{
-    challenge::{ChallengeRun, LinkedMoves},
-    player::is_same_instant,
 };
 
 /// What the page shows. State that belongs to a mode lives in its variant, so leaving the mode

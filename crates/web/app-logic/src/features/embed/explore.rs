@@ -6,10 +6,13 @@ use crate::{
     Page,
     features::share::view_suffix,
     run::{
-        Content, LinkedMoves, Origin, Session,
+        Content, LinkedMoves, Origin, Session, progress_fragment,
         url::{Address, is_script_link, lesson_position, time_value, url_param},
     },
 };
+
+/// The length of the longest URL that Chromium, Firefox and Safari all open, with a margin.
+const MAX_URL_BYTES: usize = 500_000;
 
 /// Where *Explore* leads.
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -33,7 +36,8 @@ impl FullPage {
     pub fn new(page: &Page) -> Self {
         let session = &page.session;
         let (setup, address) = (&session.setup, full_address(session));
-        let has_acted = session.challenge.moves > 0 || session.storage.resumed;
+        let has_acted =
+            session.challenge.moves > 0 || page.attempt.hints > 0 || session.storage.resumed;
         let plain = address.url(&address.named, address.settings);
         let at = if session.shows_figure() {
             session.time_parameter()
@@ -45,7 +49,9 @@ impl FullPage {
             (_, Origin::Lesson { id, step }) => {
                 let position = lesson_position(Some(*step), setup.options.path);
                 return Self {
-                    url: address.lesson_url(Some(id)) + &position,
+                    url: address.lesson_url(Some(id))
+                        + &position
+                        + &progress_fragment(&page.lessons.progress),
                     shows: Shows::Screen,
                 };
             }
@@ -95,11 +101,16 @@ fn challenge_url(session: &Session, file: &str) -> String {
 }
 
 /// The URL of a full page that shows `run`, which ends at the moment on the embed's screen.
-pub(crate) fn url_of_run(page: &Page, recording: Vec<u8>) -> String {
+/// Returns `None` if the run is too long for a URL.
+pub(crate) fn url_of_run(page: &Page, recording: Vec<u8>) -> Option<String> {
     let session = &page.session;
-    match &session.setup.content {
+    let url = match &session.setup.content {
         Content::File(file) if session.is_challenge() && session.is_present() => {
-            let moves = LinkedMoves { recording, count: session.challenge.moves };
+            let moves = LinkedMoves {
+                recording,
+                count: session.challenge.moves,
+                hints: page.attempt.hints,
+            };
             challenge_url(session, file) + &moves.to_fragment()
         }
         _ => {
@@ -108,5 +119,6 @@ pub(crate) fn url_of_run(page: &Page, recording: Vec<u8>) -> String {
                 + &encode_fragment(&recording)
                 + &view_suffix(page)
         }
-    }
+    };
+    (url.len() <= MAX_URL_BYTES).then_some(url)
 }

@@ -6,6 +6,7 @@ use i18n::Lang;
 pub use protocol::scenario::default_settings;
 use protocol::{
     ClusterName, NEW_CLUSTER,
+    lesson::Progress,
     link::{LinkError, decode_fragment},
 };
 use types::settings::{SettingError, SettingSpec, Settings, TABLE};
@@ -15,6 +16,7 @@ use crate::{
         Content, LinkedMoves, NamedRun, SharedView,
         content::parse_lesson,
         options::{self, Options, lookup_by_name},
+        parse_progress,
         url::{Address, DISKS},
     },
     text::format::truncate,
@@ -30,6 +32,10 @@ pub struct Setup {
     pub(crate) goal: Option<String>,
     /// The moves with which a challenge starts.
     pub(crate) moves: Option<LinkedMoves>,
+    /// The progress with which a lesson starts.
+    pub(crate) progress: Option<Progress>,
+    /// Whether the fragment is that of a link, and is intact.
+    pub(crate) has_link: bool,
     /// Whether the page is embedded in another one. An embed has a reduced layout and its own
     /// cluster.
     pub embed: bool,
@@ -139,7 +145,9 @@ impl Setup {
             setup.errors.push(SetupError::Link(error));
             None
         });
-        if link.is_some() {
+        setup.progress = parse_progress(fragment);
+        setup.has_link = link.is_some();
+        if setup.has_link {
             setup.options.view = SharedView::parse(fragment);
             setup.options.stage = setup.options.stage.take().or(SharedView::stage(fragment));
         }
