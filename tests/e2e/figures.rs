@@ -71,6 +71,27 @@ async fn wait_for_stage(page: &Page, letter: char, leader: &str) -> Result<()> {
 }
 
 #[tokio::test]
+async fn last_element_of_a_plain_page_gets_the_height_that_it_needs() -> Result<()> {
+    const BODY: &str = r#"<script>
+        addEventListener('message', ({ data }) => {
+            window.needed = /"event":"size","height":(\d+)/.exec(data)?.[1] ?? window.needed;
+        });
+        </script><raft-playground scenario="figure-8"></raft-playground>"#;
+    const FITS: &str = "
+        const frame = document.querySelector('raft-playground').shadowRoot?.querySelector('iframe');
+        return frame?.style.height === `${window.needed}px`";
+    run_parallel(|fixture| async move {
+        let (_site, page) =
+            crate::element::open_course_page(&fixture, BODY, &Options::default()).await?;
+        until("the frame has the height that it reports", TIMEOUT, || async {
+            Ok(page.eval::<bool>(FITS, &[]).await?.then_some(()))
+        })
+        .await
+    })
+    .await
+}
+
+#[tokio::test]
 async fn iframe_survives_allowlist_and_steps_through_stages() -> Result<()> {
     run_parallel(|fixture| async move {
         let (page, snippet) = copy_from_gallery(&fixture, "iframe").await?;

@@ -53,7 +53,7 @@ impl PreparedChallenge {
         }
     }
 
-    /// Like [`Self::check`], with the timeout for one link. `real_us` reads a clock in microseconds.
+    /// Like [`Self::check`], with the timeout for one link. `real_us` reads a clock.
     #[must_use]
     pub fn check_with_timeout(
         &self,
