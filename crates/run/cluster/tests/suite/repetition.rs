@@ -76,6 +76,21 @@ fn repetition_replays_and_has_every_action_or_names_it() {
 }
 
 #[test]
+fn repetition_names_an_action_that_has_become_impossible() {
+    let (mut sim, leader) = cluster_with_leader(3);
+    crash(&mut sim, leader);
+    start_store(&mut sim, leader);
+    sim.run_ms(100);
+    let mut segment = recording_of(&mut sim).segments.remove(0);
+    segment.inputs.retain(|done| !matches!(done.input, ExternalInput::Act(Action::Crash { .. })));
+    let restart = actions(&segment).pop().expect("no action").1;
+
+    let repetition = repeat(&mut segment, RuleRegistries::default()).expect("not repeated");
+    let skipped: Vec<_> = repetition.skipped.into_iter().map(|timed| timed.action).collect();
+    assert_eq!(skipped, [restart]);
+}
+
+#[test]
 fn repetition_starts_from_the_disks_of_its_segment() {
     let (mut sim, crashed) = run_with_reload();
     let mut recording = recording_of(&mut sim);
