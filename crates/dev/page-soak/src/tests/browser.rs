@@ -40,6 +40,8 @@ pub(super) struct Browser {
     /// The messages to the page around an embed.
     pub(super) host_messages: Vec<String>,
     pub(super) tab: Tab,
+    /// The recording that the page has last asked a conductor to continue.
+    pub(super) continued: Option<Vec<u8>>,
     /// Descriptions of the effects that open, prepare or start a cluster.
     pub(super) trace: Vec<String>,
     /// What the page gets instead of its cluster, the next time that it opens one.
@@ -127,6 +129,7 @@ impl Browser {
             destination: None,
             host_messages: Vec::new(),
             tab: Tab::new(""),
+            continued: None,
             trace: Vec::new(),
             open_failure: None,
             saved_file: None,
@@ -237,7 +240,12 @@ impl Browser {
             {
                 self.inputs.extend(self.open_failure.take().map(Input::Event));
             }
-            Effect::Send(message) => self.conductor.handle(*message),
+            Effect::Send(message) => {
+                if let ToConductor::Open { recording, .. } = &*message {
+                    self.continued.clone_from(recording);
+                }
+                self.conductor.handle(*message);
+            }
             Effect::StartWorker => {
                 self.conductor = FakeConductor::default();
                 self.conductor.outbox.push_back(FromConductor::Hello);
