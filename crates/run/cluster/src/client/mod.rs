@@ -57,7 +57,8 @@ use crate::{
 const BACKOFF_STEP_MS: u64 = 20;
 /// The maximum backoff between attempts, in milliseconds.
 const MAX_BACKOFF_MS: u64 = 200;
-/// The number of rejections after which the client stops following hints and looks up the leader.
+/// The number of rejections after which the client stops following hints and searches for the
+/// leader.
 const REJECTIONS_BEFORE_LEADER_SEARCH: u32 = 6;
 /// How long a multi-region scan keeps retrying each region after the first, in milliseconds. The
 /// value is TinyKV's request timeout.
@@ -332,10 +333,10 @@ impl Client {
         operation.region = cached.region.id;
         operation.epoch = cached.region.epoch;
         operation.region_end = cached.region.end.clone();
-        let needs_lookup = !has_replied_recently(&self.last_reply_at, store, ctx)
+        let needs_leader_search = !has_replied_recently(&self.last_reply_at, store, ctx)
             || operation.rejections
                 >= operation.rejections_at_search + REJECTIONS_BEFORE_LEADER_SEARCH;
-        if operation.frame.via.is_none() && needs_lookup {
+        if operation.frame.via.is_none() && needs_leader_search {
             self.start_leader_search(id, ctx);
             return;
         }

@@ -2,7 +2,7 @@
 //!
 //! A paused store or a partitioned leader accepts a command but never replies, and without a
 //! session the client cannot safely resend it elsewhere. If a store has not replied for an election
-//! timeout, which is long enough to elect another leader, the client therefore looks up the
+//! timeout, which is long enough to elect another leader, the client therefore searches for the
 //! leader first.
 //!
 //! The client asks every store for the leader of the key rather than of a cached region, because
