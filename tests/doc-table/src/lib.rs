@@ -1,9 +1,10 @@
 //! Keeps the generated parts of the documentation up to date: the rows of tables, which come from
-//! data in a test, and excerpts of the source code.
+//! data in a test, and excerpts of the source code. It also prints the tables of course tests.
 
 mod excerpts;
 
 use std::{
+    collections::BTreeSet,
     env, fs,
     path::{Path, PathBuf},
 };
@@ -35,6 +36,20 @@ pub fn assert_excerpts(page: &str) {
     let generated = excerpts::refresh_page(&read(page), read)
         .unwrap_or_else(|problem| panic!("edit {page}: {problem}"));
     assert_page(page, &generated, "an excerpt");
+}
+
+/// Prints a table of course tests for `cargo xtask course --list`, which runs the tests whose names
+/// end in `lists_every_course_test`. The first cell of a row names the course's test.
+///
+/// # Panics
+///
+/// Panics unless the rows name `count` different tests.
+#[expect(clippy::print_stdout, reason = "the table is the caller's output")]
+pub fn print_course_tests(heading: &str, columns: &[&str], rows: &[String], count: usize) {
+    let names: BTreeSet<_> = rows.iter().map(|row| row.split(" | ").next()).collect();
+    assert_eq!((rows.len(), names.len()), (count, count), "rows and different tests of {heading}");
+    let rule = " --- |".repeat(columns.len());
+    println!("## {heading}\n| {} |\n|{rule}\n{}", columns.join(" | "), rows.join("\n"));
 }
 
 fn path_in_repository(file: &str) -> PathBuf {
@@ -74,6 +89,12 @@ mod tests {
     #[test]
     fn guided_read_matches_the_source() {
         assert_excerpts("docs/guide/following-a-write.md");
+    }
+
+    #[test]
+    #[should_panic(expected = "different tests of 2A")]
+    fn repeated_course_test_does_not_replace_missing_one() {
+        print_course_tests("2A", &["Test", "Port"], &["| A | a |".into(), "| A | b |".into()], 2);
     }
 
     #[test]

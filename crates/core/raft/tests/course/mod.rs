@@ -3,7 +3,7 @@
 //! Rewritten from the originals, which are under the Apache License 2.0. See `NOTICE`.
 //!
 //! Each test name starts with the name of the course test, in snake case and without `Test` or the
-//! project suffix. `tests/course-tests.md` lists all 75. Every peer uses the TinyKV
+//! project suffix. `table` lists all 75. Every peer uses the TinyKV
 //! preset, with an election timeout of 10 ticks and a heartbeat every tick. Where a course test
 //! compares whole messages, so does its port.
 //!
@@ -17,7 +17,7 @@
 //!   count only once persisted, so the test disks complete writes immediately.
 //! - The course allows one outstanding Ready at a time. Here there can be several.
 
-// The documentation is a file, which a browser cannot read.
+// `doc-table` is a native dependency.
 #[cfg(not(target_arch = "wasm32"))]
 mod table;
 mod tinykv_2aa;

@@ -1,4 +1,4 @@
-//! The source of the tables in part A of `tests/course-tests.md`.
+//! Accounts for each of the course's 75 tests. `cargo xtask course --list` prints these tables.
 
 /// Formats a table row for each course test, from its name, its ports and how they differ from the
 /// original. A row that names a missing port fails to compile.
@@ -14,13 +14,14 @@ macro_rules! rows {
     };
 }
 
-fn assert_documented(project: &str, rows: &[String]) {
-    doc_table::assert_rows("tests/course-tests.md", &format!("Project {project}"), rows);
+fn print_project(project: &str, rows: &[String], count: usize) {
+    let columns = ["Course test", "Ported tests", "Differences"];
+    doc_table::print_course_tests(&format!("TinyKV project {project}"), &columns, rows, count);
 }
 
 #[test]
-fn project_2aa_is_documented() {
-    let rows: [String; 24] = rows! {
+fn project_2aa_lists_every_course_test() {
+    let rows = rows! {
         "FollowerUpdateTermFromMessage" =
             tinykv_2aa::follower_update_term_from_message_adopts_term: "",
         "CandidateUpdateTermFromMessage" =
@@ -63,12 +64,12 @@ fn project_2aa_is_documented() {
         "CampaignWhileLeader" = tinykv_2aa::campaign_while_leader_is_ignored: "",
         "SplitVote" = tinykv_2aa::split_vote_resolves_in_next_campaign: "",
     };
-    assert_documented("2AA", &rows);
+    print_project("2AA", &rows, 24);
 }
 
 #[test]
-fn project_2ab_is_documented() {
-    let rows: [String; 26] = rows! {
+fn project_2ab_lists_every_course_test() {
+    let rows = rows! {
         "LeaderStartReplication" =
             tinykv_2ab::leader_start_replication_sends_appends: "checks the exact messages",
         "LeaderCommitEntry" =
@@ -118,23 +119,23 @@ fn project_2ab_is_documented() {
             tinykv_2ab_network::heartbeat_update_commit_skips_conflicting_entries: "",
         "LeaderIncreaseNext" = tinykv_2ab::leader_increase_next_after_ack: "",
     };
-    assert_documented("2AB", &rows);
+    print_project("2AB", &rows, 26);
 }
 
 #[test]
-fn project_2ac_is_documented() {
-    let rows: [String; 2] = rows! {
+fn project_2ac_lists_every_course_test() {
+    let rows = rows! {
         "RawNodeStart" =
             tinykv_2ac::raw_node_start_persists_then_applies:
             "takes two Readys, because entries are persisted before they are applied",
         "RawNodeRestart" = tinykv_2ac::raw_node_restart_returns_unapplied_entries: "",
     };
-    assert_documented("2AC", &rows);
+    print_project("2AC", &rows, 2);
 }
 
 #[test]
-fn project_2c_is_documented() {
-    let rows: [String; 7] = rows! {
+fn project_2c_lists_every_course_test() {
+    let rows = rows! {
         "RestoreSnapshot" =
             tinykv_2c::restore_snapshot_replaces_log_and_membership:
             "the snapshot counts as applied when the host confirms it",
@@ -155,12 +156,12 @@ fn project_2c_is_documented() {
         "RawNodeRestartFromSnapshot" =
             tinykv_2c::raw_node_restart_from_snapshot_returns_later_entries: "",
     };
-    assert_documented("2C", &rows);
+    print_project("2C", &rows, 7);
 }
 
 #[test]
-fn project_3a_is_documented() {
-    let rows: [String; 16] = rows! {
+fn project_3a_lists_every_course_test() {
+    let rows = rows! {
         "RawNodeProposeAndConfChange" =
             tinykv_3a::raw_node_propose_and_conf_change_appends_both:
             "the peer's own vote counts only after it is persisted",
@@ -192,5 +193,5 @@ fn project_3a_is_documented() {
             tinykv_3a::transfer_non_member_never_becomes_leader
             tinykv_3a::transfer_non_member_still_accepts_appends: "",
     };
-    assert_documented("3A", &rows);
+    print_project("3A", &rows, 16);
 }

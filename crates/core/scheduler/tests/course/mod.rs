@@ -2,7 +2,7 @@
 //!
 //! Rewritten from the originals, which are under the Apache License 2.0. See `NOTICE`.
 //!
-//! `tinykv` contains the table of tests, which also appears in `tests/course-tests.md`.
+//! `tinykv` contains the table of tests, which `cargo xtask course --list` prints.
 
 mod balance;
 mod regions;

@@ -12,7 +12,7 @@ struct Row {
     /// The name of the course test, without `Test`.
     course: &'static str,
     script: fn(Variant),
-    /// A description for `tests/course-tests.md`.
+    /// A description for `cargo xtask course --list`.
     description: &'static str,
     /// The bugs that must make this test fail, as named in [`BUGS`].
     fails_with: &'static [&'static str],
@@ -122,7 +122,7 @@ impl Row {
         Some(message.unwrap_or_default().replace('\n', " "))
     }
 
-    /// Formats this test as a table row for `tests/course-tests.md`.
+    /// Formats this test as a table row for `cargo xtask course --list`.
     fn markdown_row(&self) -> String {
         let (course, name, description) = (self.course, self.name, self.description);
         let bugs = self.fails_with.join("; ");
@@ -156,8 +156,8 @@ fn each_test_detects_its_listed_bugs() {
 }
 
 #[test]
-fn course_tests_doc_matches_table() {
-    assert_eq!(ROWS.len(), 22);
+fn table_lists_every_course_test() {
     let lines: Vec<String> = ROWS.iter().map(Row::markdown_row).collect();
-    doc_table::assert_rows("tests/course-tests.md", "TinyKV scheduler tests", &lines);
+    let columns = ["Course test", "Ported test", "Scenario", "Fails if"];
+    doc_table::print_course_tests("TinyKV project 3C", &columns, &lines, 22);
 }

@@ -84,7 +84,7 @@ fn reject_heartbeat_if(
 
 macro_rules! bugs {
     ($($name:literal = $variant:expr;)*) => {
-        /// All injected bugs, by name. `tests/course-tests.md` uses the same names.
+        /// All injected bugs, by name. The table in `tinykv` uses the same names.
         pub(crate) static BUGS: &[(&str, Variant)] = &[$(($name, $variant)),*];
     };
 }

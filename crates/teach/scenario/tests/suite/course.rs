@@ -179,19 +179,22 @@ fn have_replicas_converged(cluster: &mut Run, stores: &[StoreId]) -> bool {
 }
 
 #[test]
-fn every_course_test_is_run_and_documented() {
+fn table_lists_every_course_test() {
     let tests = load_tests();
     let found: BTreeSet<String> = tests.iter().map(|test| normalize_name(&test.name)).collect();
     let declared: BTreeSet<String> = TEST_NAMES.iter().map(|name| normalize_name(name)).collect();
     assert_eq!(found, declared);
     assert_eq!(found.len(), tests.len(), "duplicate test name");
-    let page = include_str!("../../../../../tests/course-tests.md");
-    let documented: Vec<&str> = page.lines().filter(|line| line.starts_with("| Test")).collect();
-    let rows = tests.iter().map(|test| {
+    let row = |test: &CourseTest| {
         let bug = test.bug.as_ref().map_or("", |bug| bug.name.as_str());
         format!("| {} | {} | `{bug}` |", test.title(), test.checks.en)
-    });
-    assert_eq!(documented, rows.collect::<Vec<_>>());
+    };
+    let columns = ["Course test", "What it checks", "Fails with"];
+    let (tinykv, mit): (Vec<_>, Vec<_>) = tests.iter().partition(|test| test.course == "TinyKV");
+    for (heading, tests, count) in [("TinyKV cluster tests", tinykv, 33), ("MIT 6.824", mit, 51)] {
+        let rows: Vec<String> = tests.into_iter().map(row).collect();
+        doc_table::print_course_tests(heading, &columns, &rows, count);
+    }
 }
 
 #[test]

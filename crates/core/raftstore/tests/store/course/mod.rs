@@ -3,10 +3,10 @@
 //! Rewritten from the originals, which are under the Apache License 2.0. See `NOTICE`.
 //!
 //! TinyKV's tests call its internal functions. These ports use our store's interface instead: an
-//! initial disk, messages, requests and the resulting writes. `tests/course-tests.md`
-//! lists each test and how it differs.
+//! initial disk, messages, requests and the resulting writes. `table` lists each test and how it
+//! differs.
 
-// The documentation is a file, which a browser cannot read.
+// `doc-table` is a native dependency.
 #[cfg(not(target_arch = "wasm32"))]
 mod table;
 mod tinykv;

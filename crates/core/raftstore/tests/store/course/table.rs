@@ -1,4 +1,4 @@
-//! The source of the test table in `tests/course-tests.md`.
+//! Accounts for each of the course's tests. `cargo xtask course --list` prints this table.
 
 use super::tinykv;
 
@@ -73,18 +73,18 @@ fn snake_case(name: &str) -> String {
 
 #[test]
 fn ports_keep_course_test_names() {
-    assert_eq!(ROWS.len(), 15);
     for row in ROWS {
         assert_eq!(row.ours, snake_case(row.course));
     }
 }
 
 #[test]
-fn course_tests_doc_matches_table() {
+fn table_lists_every_course_test() {
     let line = |row: &Row| {
         let Row { course, ours, difference } = row;
         format!("| {course} | `tinykv::{ours}` | {difference} |")
     };
     let lines: Vec<String> = ROWS.iter().map(line).collect();
-    doc_table::assert_rows("tests/course-tests.md", "TinyKV raftstore unit tests", &lines);
+    let columns = ["Course test", "Ported test", "Differences"];
+    doc_table::print_course_tests("TinyKV raftstore unit tests", &columns, &lines, 15);
 }
