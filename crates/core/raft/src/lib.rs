@@ -8,7 +8,7 @@
 //!
 //! This crate follows the [Raft paper](#references). [`rules`] implements the decisions of figure 2
 //! as pure functions, [`log`] stores entries, [`quorum`] computes majorities, and [`progress`]
-//! tracks replication to each follower. `docs/internals/raft.md` lists all modules.
+//! tracks replication to each follower. `docs/internals/raft.md` has the details.
 //!
 //! A peer also emits *facts*: records of a state change and its cause, such as "became leader". The
 //! page draws them, and the invariant checker reads them.
