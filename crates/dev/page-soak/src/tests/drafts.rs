@@ -1,14 +1,14 @@
 //! Turns the runs of the random user into scripts, and runs those on a changed cluster.
 
 use cluster::Recording;
-use frames::Frame;
+use frames::{Frame, action::Action};
 use mutants::RULE_REGISTRIES;
 use protocol::{
     scenario::default_settings,
     script::{FigureDraft, NoScript},
 };
 use scenario::{Scenario, draft, run_stages};
-use types::settings::Settings;
+use types::{settings::Settings, store::Command};
 
 use crate::{session::Session, user::User};
 
@@ -92,6 +92,25 @@ fn runs_of_the_random_user_become_scripts() {
     }
 }
 
+/// The two writes overlap, so they could enter the log in either order, with the same results.
+#[test]
+fn stage_stops_if_only_its_data_differs() {
+    let mut session = Session::open_with(default_settings(), true);
+    for (value, pause_ms) in [("1", 1_500), ("2", 1)] {
+        session.run_ms(pause_ms).expect("a healthy cluster");
+        let put = Action::Submit { command: Command::put("x", value), via: None };
+        session.act(put).expect("a valid write");
+    }
+    session.run_ms(1_500).expect("a healthy cluster");
+    let recording = Recording::decode(session.conductor.sim.recording()).expect("valid");
+    let mut draft = draft::write(recording, RULE_REGISTRIES).expect("a script");
+    assert!(replay(&draft, &[]).is_some());
+    for line in draft.stages.iter_mut().flat_map(|stage| &mut stage.lines) {
+        *line = line.replace("put x", "put y");
+    }
+    assert!(replay(&draft, &[]).is_none());
+}
+
 #[test]
 fn run_from_saved_data_has_no_script() {
     let mut session = Session::open_with(default_settings(), true);
@@ -117,6 +136,7 @@ mod nightly {
                 *counts.entry(judge(seed, min_pause_ms)).or_default() += 1;
             }
             println!("pauses of at least {min_pause_ms} ms: {counts:?}");
+            assert_eq!(counts.get(&Outcome::ShowsOtherPicture), None);
             assert!(counts.range(Outcome::Differs..).map(|(_, count)| count).sum::<u32>() <= 10);
         }
     }

@@ -11,9 +11,10 @@ use types::{
 
 use super::{
     Condition, ConditionTracker,
+    contents::describe_log,
     predicate::{
         Predicate, find_region, find_store, has_persisted_entry, is_down, is_held, is_running,
-        latest_read, latest_write, leaders, match_index, operation_outcome,
+        latest_read, latest_write, leaders, match_index, operation_outcome, peers,
     },
 };
 
@@ -61,8 +62,18 @@ fn actual(predicate: &Predicate, text: &str, frame: &Frame) -> Option<String> {
         Predicate::Number { field, store, .. } => {
             equals(&field.value_in(find_store(frame, *store)?))
         }
-        Predicate::Write { value, .. } => describe_operation(latest_write(frame, value)?)?,
-        Predicate::Read { key, .. } => describe_operation(latest_read(frame, key)?)?,
+        Predicate::Log { store, .. } => match find_store(frame, *store)? {
+            store if store.peer.is_some() => equals(&describe_log(store)),
+            _ => format!("peers = {}", list_stores(peers(frame, None))),
+        },
+        Predicate::Data(expected) => expected.actual(frame).join("; "),
+        // If there is no such request, its author has probably edited the latest one.
+        Predicate::Write { value, .. } => {
+            describe_operation(latest_write(frame, value).or(frame.operations.last())?)?
+        }
+        Predicate::Read { key, .. } => {
+            describe_operation(latest_read(frame, key).or(frame.operations.last())?)?
+        }
         Predicate::Partition(_) | Predicate::Connected => describe_network(frame)?,
         Predicate::Down(stores) | Predicate::Up(stores) | Predicate::Stopped(stores) => {
             facts(stores, describe_status).join("; ")
@@ -76,7 +87,7 @@ fn actual(predicate: &Predicate, text: &str, frame: &Frame) -> Option<String> {
         Predicate::Members(id, _) => {
             equals(&list_stores(region(*id)?.region.peers.iter().map(|peer| peer.store)))
         }
-        Predicate::Peers(_) => equals(&stores_with(&|store| store.peer.is_some())),
+        Predicate::Peers(id, _) => equals(&list_stores(peers(frame, *id))),
         Predicate::Regions(_) => equals(&frame.regions.len()),
         Predicate::Version(owner, _) => equals(&owner.epoch(frame)?.version),
         Predicate::ConfVer(owner, _) => equals(&owner.epoch(frame)?.conf_ver),

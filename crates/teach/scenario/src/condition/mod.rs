@@ -4,6 +4,7 @@
 //! web UI evaluate it identically.
 
 mod actual;
+mod contents;
 mod outdated;
 mod parse;
 mod predicate;
@@ -19,7 +20,8 @@ use types::{
 
 pub(crate) use self::{
     actual::{describe_leaders, describe_operation, list_stores},
-    predicate::is_leading,
+    contents::{describe_data, describe_log},
+    predicate::{is_leading, peers},
 };
 use self::{parse::parse_condition, predicate::Predicate, safety::SafetyRecord};
 use crate::parse::{SyntaxError, deserialize_line};

@@ -4,6 +4,7 @@ use types::verdict::Invariant;
 
 use super::{
     Condition, DEFAULT_TIMEOUT_MS,
+    contents::{ExpectedData, parse_terms},
     outdated::{EpochOwner, Refusal},
     predicate::{ExpectedRead, Field, Predicate, StoreSet, sort_partition_groups},
 };
@@ -42,7 +43,7 @@ pub(super) fn parse_condition(source: &str) -> Result<Condition, ParseError> {
 fn for_each_store(text: &str) -> Vec<String> {
     if let Some((name, rest)) = text.split_once('(')
         && let Some((stores, bound)) = rest.split_once(')')
-        && name.parse::<Field>().is_ok()
+        && (name == "log" || name.parse::<Field>().is_ok())
         && parse_stores(stores).is_ok()
     {
         return stores.split_whitespace().map(|store| format!("{name}({store}){bound}")).collect();
@@ -139,7 +140,10 @@ fn parse_comparison(name: &str, inner: &str, rest: &str) -> Result<Predicate, Pa
             let stores = StoreSet { comparison: Comparison::Equal, ..right.store_set()? };
             Predicate::Members(parse_region(inner)?, stores)
         }
-        "peers" => Predicate::Peers(right.store_set()?),
+        "peers" if inner.is_empty() => Predicate::Peers(None, right.store_set()?),
+        "peers" => Predicate::Peers(Some(parse_region(inner)?), right.store_set()?),
+        "log" => Predicate::Log { store: parse_store(inner)?, terms: parse_terms(right.exact()?)? },
+        "data" => Predicate::Data(ExpectedData::parse(inner, right.exact()?)?),
         "op" => {
             let (_, state) = right.split()?;
             let outcome =
@@ -170,6 +174,13 @@ impl RightSide<'_> {
         match split_comparison(self.text) {
             Some(("", comparison, value)) => Ok((comparison, value)),
             _ => Err(ParseError::MissingComparison(self.name.to_owned())),
+        }
+    }
+
+    fn exact(&self) -> Result<&str, ParseError> {
+        match self.split() {
+            Ok((Comparison::Equal, value)) if !value.is_empty() => Ok(value),
+            _ => Err(ParseError::Expected("=, followed by a list or none")),
         }
     }
 

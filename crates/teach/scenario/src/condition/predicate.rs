@@ -15,6 +15,7 @@ use types::{
 };
 
 use super::{
+    contents::{ExpectedData, log_terms},
     outdated::{EpochOwner, Refusal},
     safety::SafetyRecord,
 };
@@ -38,6 +39,10 @@ pub(super) enum Predicate {
     Match { leader: StoreId, follower: StoreId, index: Bound },
     /// Compares a numeric field of a store with a bound.
     Number { field: Field, store: StoreId, bound: Bound },
+    /// The store's newest log entries have these terms, oldest first.
+    Log { store: StoreId, terms: Vec<u64> },
+    /// Some replicas have these keys and values.
+    Data(ExpectedData),
     /// The client-visible outcome of the latest write of this value.
     Write { value: String, outcome: OperationOutcome },
     /// The latest read of this key has the expected result.
@@ -59,8 +64,8 @@ pub(super) enum Predicate {
     Members(RegionId, StoreSet),
     /// The region is in joint consensus.
     Joint(RegionId),
-    /// The set of stores that have a peer of the displayed region.
-    Peers(StoreSet),
+    /// The set of stores that have a peer of this region, or else of the displayed one.
+    Peers(Option<RegionId>, StoreSet),
     /// Compares the number of regions with a bound.
     Regions(Bound),
     /// Compares the version of a region's epoch with a bound.
@@ -164,11 +169,15 @@ impl Predicate {
             Self::Disks { stores: set, .. }
             | Self::RegionLeader(_, set)
             | Self::Members(_, set)
-            | Self::Peers(set) => set.stores.iter().copied().collect(),
+            | Self::Peers(_, set) => set.stores.iter().copied().collect(),
             Self::Partition(groups) => groups.concat(),
             Self::Match { leader, follower, .. } => vec![*leader, *follower],
             Self::Sends { from, to } => vec![*from, *to],
-            Self::Number { store, .. } | Self::Fetches(store) | Self::Writes(store) => vec![*store],
+            Self::Number { store, .. }
+            | Self::Log { store, .. }
+            | Self::Fetches(store)
+            | Self::Writes(store) => vec![*store],
+            Self::Data(expected) => expected.stores.clone(),
             Self::Version(owner, _) | Self::ConfVer(owner, _) => Vec::from_iter(owner.store()),
             Self::Refused(refusal) => refusal.stores.clone(),
             Self::Leaders(_)
@@ -205,6 +214,8 @@ impl Predicate {
                 .is_some_and(|found| index.is_satisfied_by(found)),
             Self::Number { field, store, bound } => find_store(frame, *store)
                 .is_some_and(|store| bound.is_satisfied_by(field.value_in(store))),
+            Self::Log { store, terms } => has_log(frame, *store, terms),
+            Self::Data(expected) => expected.holds(frame),
             Self::Write { value, outcome } => latest_write(frame, value)
                 .is_some_and(|write| operation_outcome(&write.state) == *outcome),
             Self::Read { key, expected } => {
@@ -220,7 +231,7 @@ impl Predicate {
                 stores.is_satisfied_by(found.region.peers.iter().map(|peer| peer.store))
             }),
             Self::Joint(id) => find_region(frame, *id).is_some_and(|found| found.joint.is_some()),
-            Self::Peers(stores) => stores.matches_stores(frame, |store| store.peer.is_some()),
+            Self::Peers(id, stores) => stores.is_satisfied_by(peers(frame, *id).into_iter()),
             Self::Regions(bound) => bound.is_satisfied_by(frame.regions.len() as u64),
             Self::Version(owner, bound) => {
                 owner.epoch(frame).is_some_and(|epoch| bound.is_satisfied_by(epoch.version))
@@ -229,11 +240,7 @@ impl Predicate {
                 owner.epoch(frame).is_some_and(|epoch| bound.is_satisfied_by(epoch.conf_ver))
             }
             Self::Refused(refusal) => refusal.has_happened(frame),
-            Self::Fetches(store) => {
-                frame.messages.iter().filter(|message| message.to == *store).any(|message| {
-                    matches!(message.kind, MessageKind::Snapshot | MessageKind::Chunk)
-                })
-            }
+            Self::Fetches(store) => is_fetching(frame, *store),
             Self::Sends { from, to } => frame
                 .messages
                 .iter()
@@ -275,6 +282,24 @@ pub(super) fn find_store(frame: &Frame, id: StoreId) -> Option<&StoreFrame> {
 
 pub(super) fn find_region(frame: &Frame, id: RegionId) -> Option<&RegionFrame> {
     frame.regions.iter().find(|found| found.region.id == id)
+}
+
+/// The stores that have a peer of `region`, or else of the displayed one.
+pub(crate) fn peers(frame: &Frame, region: Option<RegionId>) -> Vec<StoreId> {
+    let has_peer = |store: &&StoreFrame| match region {
+        Some(region) => store.roles.iter().any(|(own, _)| *own == region),
+        None => store.peer.is_some(),
+    };
+    frame.stores.iter().filter(has_peer).map(|store| store.id).collect()
+}
+
+fn has_log(frame: &Frame, store: StoreId, terms: &[u64]) -> bool {
+    find_store(frame, store).is_some_and(|store| store.peer.is_some() && log_terms(store) == terms)
+}
+
+fn is_fetching(frame: &Frame, store: StoreId) -> bool {
+    let mut incoming = frame.messages.iter().filter(|message| message.to == store);
+    incoming.any(|message| matches!(message.kind, MessageKind::Snapshot | MessageKind::Chunk))
 }
 
 /// Returns whether all stores in `ids` exist and pass `test`.

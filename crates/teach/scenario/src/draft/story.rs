@@ -7,7 +7,7 @@ use cluster::{
     Recording, RuleRegistries,
     replay::{Goal, Playback},
 };
-use frames::{Frame, action::Action, permission::Permission};
+use frames::{Frame, OperationState, action::Action, permission::Permission};
 use teach_types::script::{MAX_DRAFT_ACTIONS, MAX_SCRIPT_EVENTS, MAX_SCRIPT_US, NoScript};
 use types::{
     id::{RegionId, StoreId},
@@ -16,18 +16,21 @@ use types::{
     time::{US_PER_MS, VirtualTime},
 };
 
-use super::picture::differences;
+use super::picture::{Uncertain, differences};
 use crate::{Line, action_to_line};
 
 /// The time between two frames that are searched for elections, unless the run is very long.
 const SAMPLE_US: u64 = 20 * US_PER_MS;
 const MAX_SAMPLES: u64 = 10_000;
+const MAX_SHORT_CHAPTERS: usize = 30;
 /// How long a picture must stay the same before an election to be a stage of its own.
 const PAUSE_US: u64 = 200 * US_PER_MS;
 
 pub(super) struct Story {
     pub(super) settings: Settings,
     pub(super) chapters: Vec<Chapter>,
+    /// Whether there is time to run its script several times over.
+    pub(super) is_short: bool,
 }
 
 /// The way to one stage.
@@ -39,6 +42,7 @@ pub(super) struct Chapter {
     /// The time since which the picture has been that of `end`.
     pub(super) settled: VirtualTime,
     pub(super) end: Frame,
+    pub(super) uncertain: Uncertain,
 }
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -85,7 +89,13 @@ impl Story {
         for ((start, actions), end) in moments.into_iter().zip(ends) {
             reader.read(start, actions, end)?;
         }
-        Ok(Self { settings, chapters: reader.chapters })
+        let has_workload = reader
+            .chapters
+            .iter()
+            .flat_map(|chapter| &chapter.actions)
+            .any(|(action, _)| matches!(action, Action::Workload(_)));
+        let is_short = reader.chapters.len() <= MAX_SHORT_CHAPTERS && !has_workload;
+        Ok(Self { settings, chapters: reader.chapters, is_short })
     }
 }
 
@@ -107,8 +117,17 @@ impl Reader {
             matches!(action.permission(), Permission::Campaign | Permission::Transfer)
         };
         let mut expects_leader = self.chapters.is_empty() || actions.iter().any(asks_for_leader);
-        let mut chapter =
-            Chapter { start, actions, elections: Vec::new(), settled: start, end: first };
+        let earlier = self.chapters.last().map(|previous| previous.uncertain);
+        let caused = actions.iter().map(|(action, _)| uncertain_after(action, before));
+        let uncertain = caused.chain(earlier).max().unwrap_or(Uncertain::Nothing);
+        let mut chapter = Chapter {
+            start,
+            actions,
+            elections: Vec::new(),
+            settled: start,
+            end: first,
+            uncertain,
+        };
         // The last moment before the terms began to rise.
         let mut calm = (chapter.end.clone(), start);
         while chapter.end.now < end {
@@ -125,6 +144,7 @@ impl Reader {
                     elections: Vec::new(),
                     settled: end.now,
                     end: chapter.end.clone(),
+                    uncertain,
                 };
                 self.chapters.push(Chapter {
                     settled,
@@ -165,6 +185,17 @@ impl Reader {
                 is_new
             })
             .collect()
+    }
+}
+
+fn uncertain_after(action: &Action, before: &Frame) -> Uncertain {
+    let is_busy = before.operations.iter().any(|open| open.state == OperationState::Open);
+    match action.permission() {
+        Permission::Regions | Permission::Settings | Permission::Stores => Uncertain::Regions,
+        // Regions also split by themselves.
+        _ if before.regions.len() > 1 => Uncertain::Regions,
+        Permission::Client if is_busy => Uncertain::Data,
+        _ => Uncertain::Nothing,
     }
 }
 

@@ -1,28 +1,25 @@
-//! Writes the lines of a script while running them.
+//! Searches for the lines that lead from each stage to the next.
 
-use cluster::RuleRegistries;
-use frames::{Frame, ProcessStatus};
-use teach_types::script::{DraftStage, MAX_SCRIPT_US, NoScript};
+use frames::{Frame, OperationState, ProcessStatus, action::Action};
+use teach_types::script::{DraftStage, NoScript};
 use types::{
     id::StoreId,
     raft::{Role, Term},
-    settings::Settings,
-    time::{US_PER_MS, VirtualTime},
+    time::US_PER_MS,
 };
 
 use super::{
-    picture::{condition, differences},
+    picture::{Uncertain, condition, differences},
     story::{Chapter, Election},
+    trial::Trial,
+    ways::{self, REST_MS},
 };
-use crate::{Line, Run};
+use crate::Line;
 
-/// How long a stage must hold if it was at rest for the user. Heartbeats and acknowledgments arrive
-/// meanwhile, so that the next action does not race with them.
-const REST_MS: u64 = 300;
 /// How much longer than in the user's run a trial waits for a condition.
-const PATIENCE_MS: u64 = 1_500;
-/// A wait that takes longer than this gets a timeout of its own.
-const LONG_WAIT_US: u64 = 5_000 * US_PER_MS;
+const PATIENCE_MS: u64 = 1_000;
+/// Bounds the backtracking, which is otherwise exponential in the number of hasty actions.
+const VISITS_PER_CHAPTER: usize = 6;
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub(super) enum Style {
@@ -36,61 +33,145 @@ pub(super) enum Style {
 
 #[derive(Clone)]
 pub(super) struct Writer {
-    run: Run,
+    trial: Trial,
     style: Style,
-    /// The lines of the current stage.
-    lines: Vec<String>,
-    /// How long a wait of the current stage is tried.
-    timeout_ms: u64,
+    /// The latest stage.
+    previous: Box<Frame>,
+    /// What the user has done since then.
+    actions: Vec<Action>,
 }
 
 impl Writer {
-    pub(super) fn new(settings: Settings, style: Style, registries: RuleRegistries) -> Self {
-        let mut run = Run::new(settings, registries);
-        run.limit();
-        Self { run, style, lines: Vec::new(), timeout_ms: 0 }
+    pub(super) fn new(mut trial: Trial, style: Style) -> Self {
+        Self { previous: Box::new(trial.frame()), trial, style, actions: Vec::new() }
     }
 
-    pub(super) fn write(mut self, chapters: &[Chapter]) -> Result<Vec<DraftStage>, NoScript> {
+    /// Returns the stages, and whether the rehearsals have reached them too.
+    pub(super) fn write(
+        mut self,
+        chapters: &[Chapter],
+    ) -> Result<(Vec<DraftStage>, bool), NoScript> {
         let mut stages = Vec::new();
-        for chapter in chapters {
-            self.write_chapter(chapter)?;
-            let frame = self.run.frame();
-            stages.push(DraftStage {
-                at: chapter.end.now,
-                actions: chapter.actions.iter().map(|(action, _)| action.clone()).collect(),
-                lines: std::mem::take(&mut self.lines),
-                differences: differences(&chapter.end, &frame),
-                frame,
-            });
-            self.run.separate_stages();
+        // What precedes a stage at rest has no bearing on the way to the next one.
+        for group in chapters.split_inclusive(ways::is_at_rest) {
+            if self.style != Style::Timed && self.reach(group, &mut stages) {
+                continue;
+            }
+            for chapter in group {
+                let alone = std::slice::from_ref(chapter);
+                if self.style == Style::Timed || !self.reach(alone, &mut stages) {
+                    stages.push(self.let_time_pass(chapter)?);
+                }
+            }
         }
-        Ok(stages)
+        Ok((stages, self.trial.is_rehearsed()))
     }
 
-    fn write_chapter(&mut self, chapter: &Chapter) -> Result<(), NoScript> {
-        let previous = self.run.frame();
-        let busy_us = chapter.settled.since(chapter.start);
-        self.timeout_ms = busy_us / US_PER_MS + PATIENCE_MS;
-        for (_, line) in &chapter.actions {
-            self.require(line)?;
+    /// Adds the stages of `chapters`, if conditions can reproduce them.
+    fn reach(&mut self, chapters: &[Chapter], stages: &mut Vec<DraftStage>) -> bool {
+        let search =
+            |writer: &Self| writer.search(chapters, &mut (VISITS_PER_CHAPTER * chapters.len()));
+        let mut found = search(self);
+        while found.is_none() && self.trial.is_rehearsed() {
+            self.trial.rehearse_less();
+            found = search(self);
         }
-        if self.style != Style::Timed && self.reach(chapter, &previous) {
-            return Ok(());
+        let Some((writer, reached)) = found else {
+            return false;
+        };
+        *self = writer;
+        stages.extend(reached);
+        true
+    }
+
+    fn search(&self, chapters: &[Chapter], visits: &mut usize) -> Option<(Self, Vec<DraftStage>)> {
+        let Some((chapter, rest)) = chapters.split_first() else {
+            return Some((self.clone(), Vec::new()));
+        };
+        *visits = visits.checked_sub(1).filter(|_| !self.trial.is_exhausted())?;
+        let mut starts = Vec::new();
+        for actions in ways::to_act(chapter) {
+            let Ok(mut start) = self.act(chapter, actions) else { continue };
+            start.hold_elections(chapter);
+            let wait = start.condition(chapter, &chapter.end);
+            for lines in ways::to_stage(chapter, &wait) {
+                let Some(trial) = start.trial.then(&lines, Some(&chapter.end)) else { continue };
+                let mut next = start.with(trial);
+                let stage = next.end_stage(chapter);
+                if let Some((end, mut stages)) = next.search(rest, visits) {
+                    stages.insert(0, stage);
+                    return Some((end, stages));
+                }
+                if *visits == 0 || self.trial.is_exhausted() {
+                    return None;
+                }
+            }
+            starts.push(start);
         }
-        let pause_us = match self.style {
-            Style::Decided | Style::Guided => busy_us + REST_MS * US_PER_MS,
-            Style::Timed => chapter.end.now.since(previous.now),
+        if rest.is_empty() || chapter.actions.is_empty() {
+            return None;
+        }
+        // The next action has interrupted this one, so the two can share a stage.
+        let start = starts.first()?;
+        ways::past_stage(chapter)
+            .iter()
+            .find_map(|lines| start.with(start.trial.then(lines, None)?).search(rest, visits))
+    }
+
+    /// Ends the chapter wherever the time takes it, which may differ from what the user saw.
+    fn let_time_pass(&mut self, chapter: &Chapter) -> Result<DraftStage, NoScript> {
+        *self = self.act(chapter, ways::as_performed(chapter))?;
+        let pause_us = if self.style == Style::Timed {
+            chapter.end.now.since(self.trial.frame().now)
+        } else {
+            self.hold_elections(chapter);
+            chapter.settled.since(chapter.start) + REST_MS * US_PER_MS
         };
         if pause_us > 0 {
-            self.require(&Line::Run(pause_us).text())?;
+            self.require(Line::Run(pause_us).text())?;
         }
-        let frame = self.run.frame();
-        self.require(&condition(None, &frame))
+        let frame = self.trial.frame();
+        self.require(self.condition(chapter, &frame))?;
+        Ok(self.end_stage(chapter))
     }
 
-    /// Adds the elections and the wait that lead to the chapter's stage, if there is such a wait.
-    fn reach(&mut self, chapter: &Chapter, previous: &Frame) -> bool {
+    fn act(&self, chapter: &Chapter, lines: Vec<String>) -> Result<Self, NoScript> {
+        let mut next = self.clone();
+        next.trial.timeout_ms = chapter.settled.since(chapter.start) / US_PER_MS + PATIENCE_MS;
+        // The script skips the user's pauses, so a request may still have to time out.
+        let is_lost =
+            |state: &_| !matches!(state, OperationState::Open | OperationState::Done { .. });
+        if chapter.end.operations.iter().any(|operation| is_lost(&operation.state)) {
+            next.trial.timeout_ms += chapter.end.settings.client_timeout_ms;
+        }
+        next.actions.extend(chapter.actions.iter().map(|(action, _)| action.clone()));
+        lines.into_iter().try_for_each(|line| next.require(line))?;
+        Ok(next)
+    }
+
+    fn condition(&self, chapter: &Chapter, frame: &Frame) -> String {
+        let is_orderly = self.style == Style::Decided && self.actions.len() <= 1;
+        let uncertain = if is_orderly { Uncertain::Nothing } else { Uncertain::Data };
+        // That the replicas of a new cluster have started is not worth stating.
+        let is_start = self.previous.now.get() == 0 && self.actions.is_empty();
+        let previous = if is_start { frame } else { &self.previous };
+        condition(previous, frame, uncertain.max(chapter.uncertain))
+    }
+
+    fn end_stage(&mut self, chapter: &Chapter) -> DraftStage {
+        let (lines, frame) = self.trial.end_stage();
+        let differences = differences(&chapter.end, &frame);
+        // The condition describes what the user saw, in which a request may still be open.
+        self.previous.as_mut().clone_from(if differences.is_empty() {
+            &chapter.end
+        } else {
+            &frame
+        });
+        let actions = std::mem::take(&mut self.actions);
+        DraftStage { at: chapter.end.now, actions, lines, frame, differences }
+    }
+
+    fn hold_elections(&mut self, chapter: &Chapter) {
         for election in &chapter.elections {
             self.elect(*election, chapter.actions.is_empty());
         }
@@ -98,80 +179,59 @@ impl Writer {
         let is_decided = self.style == Style::Decided;
         for store in candidates.filter(|store| is_decided && store.status == ProcessStatus::Up) {
             if let Some(line) = self.campaign(store.id, store.term) {
-                self.attempt(&[line], |_| true);
+                self.attempt(&[line]);
             }
         }
-        // That the replicas of a new cluster have started is not worth stating.
-        let is_start = chapter.start == VirtualTime::ZERO && chapter.actions.is_empty();
-        let previous = if is_start { &chapter.end } else { previous };
-        let at_rest = format!("for {REST_MS} ms: {}", condition(Some(previous), &chapter.end));
-        // While messages are in flight, anything may happen a little earlier or later.
-        let reached = condition(None, &chapter.end);
-        // The script skips the user's pauses, so a request may still have to time out.
-        self.timeout_ms += chapter.end.settings.client_timeout_ms;
-        let was_at_rest = chapter.end.now.since(chapter.settled) >= REST_MS * US_PER_MS;
-        let waits = if was_at_rest { [at_rest, reached] } else { [reached, at_rest] };
-        let is_same = |frame: &Frame| differences(&chapter.end, frame).is_empty();
-        waits.into_iter().any(|wait| self.attempt(&[wait], is_same))
     }
 
     /// An election may follow from an action, such as a transfer. Otherwise the script starts it.
     fn elect(&mut self, Election { region, winner, term }: Election, is_spontaneous: bool) {
-        let (wait, campaign) = if region == self.run.frame().region.id {
-            (format!("leads({winner}, term = {})", term.get()), self.campaign(winner, term))
+        let (wait, campaign, later) = if region == self.trial.frame().region.id {
+            let later = format!("campaign {winner} for term {}", term.get());
+            (format!("leads({winner}, term = {})", term.get()), self.campaign(winner, term), later)
         } else {
-            (format!("leader({region}) = {winner}"), Some(format!("campaign {winner} in {region}")))
+            let campaign = format!("campaign {winner} in {region}");
+            (format!("leader({region}) = {winner}"), Some(campaign.clone()), campaign)
         };
+        let mut ways = Vec::new();
+        if let Some(campaign) = campaign {
+            ways.push(vec![campaign, wait.clone()]);
+            // The winner may first have to start, to step down, or to learn of its region.
+            ways.push(vec![format!("run {REST_MS} ms"), later, wait.clone()]);
+        }
         // A store that wins by its own timeout might lose with another engine.
         let is_by_chance = self.style == Style::Guided && is_spontaneous;
-        let mut ways = vec![vec![wait.clone()]];
-        if let Some(campaign) = campaign {
-            ways.insert(usize::from(!is_by_chance), vec![campaign.clone(), wait.clone()]);
-            // The winner may first have to step down, or to learn of its region.
-            ways.push(vec![format!("run {REST_MS} ms"), campaign, wait]);
-        }
-        let _ = ways.iter().any(|lines| self.attempt(lines, |_| true));
+        ways.insert(if is_by_chance { ways.len() } else { 0 }, vec![wait]);
+        let _ = ways.iter().any(|lines| self.attempt(lines));
     }
 
     /// The line that makes `store` a candidate in `term`, unless it has reached that term.
     fn campaign(&mut self, store: StoreId, term: Term) -> Option<String> {
-        let current = self.run.frame().stores.into_iter().find(|own| own.id == store)?.term;
-        match term.get().checked_sub(current.get())? {
+        let current = self.trial.frame().stores.into_iter().find(|own| own.id == store)?;
+        match term.get().checked_sub(current.term.get())? {
             0 => None,
+            // The first term is known only once the store has started.
+            _ if current.status == ProcessStatus::Starting => Some(format!("campaign {store}")),
             1 => Some(format!("campaign {store}")),
             _ => Some(format!("campaign {store} for term {}", term.get())),
         }
     }
 
-    /// Adds `lines` if they succeed and lead to a frame that is `accepted`.
-    fn attempt(&mut self, lines: &[String], accepted: impl Fn(&Frame) -> bool) -> bool {
-        let mut trial = self.clone();
-        let works =
-            lines.iter().all(|line| trial.require(line).is_ok()) && accepted(&trial.run.frame());
-        if works {
-            *self = trial;
-        }
-        works
+    /// Adds `lines` if they succeed.
+    fn attempt(&mut self, lines: &[String]) -> bool {
+        self.trial.then(lines, None).map(|trial| self.trial = trial).is_some()
     }
 
-    fn require(&mut self, text: &str) -> Result<(), NoScript> {
-        let fails = || NoScript::Fails(text.to_owned());
-        let mut line = Line::try_from(text.to_owned()).map_err(|_| fails())?;
-        let Line::Wait(conditions) = &mut line else {
-            self.lines.push(text.to_owned());
-            return self.run.execute(&line).map_err(|_| fails());
-        };
-        for condition in conditions {
-            condition.timeout_ms = self.timeout_ms;
+    fn require(&mut self, line: String) -> Result<(), NoScript> {
+        if self.attempt(std::slice::from_ref(&line)) { Ok(()) } else { Err(NoScript::Fails(line)) }
+    }
+
+    fn with(&self, trial: Trial) -> Self {
+        Self {
+            trial,
+            style: self.style,
+            previous: self.previous.clone(),
+            actions: self.actions.clone(),
         }
-        let start = self.run.sim_mut().conductor().now();
-        self.run.execute(&line).map_err(|_| fails())?;
-        let waited_us = self.run.sim_mut().conductor().now().since(start);
-        self.lines.push(if waited_us > LONG_WAIT_US {
-            format!("{text} within {} s", (2 * waited_us).min(MAX_SCRIPT_US) / 1_000_000)
-        } else {
-            text.to_owned()
-        });
-        Ok(())
     }
 }

@@ -105,8 +105,8 @@ enum Verb {
     Messages { action: MessageAction, from: StoreId, to: StoreId },
     /// Override the settings of these links. No overrides restore the cluster-wide settings.
     Link { links: Vec<(StoreId, StoreId)>, overrides: Vec<LinkOverride> },
-    /// Clog or unclog a link. A clogged link buffers its messages.
-    Clog { from: StoreId, to: StoreId, clogged: bool },
+    /// Clog or unclog links. A clogged link buffers its messages.
+    Clog { links: Vec<(StoreId, StoreId)>, clogged: bool },
 }
 
 /// A setting that can be overridden for one link.
@@ -221,10 +221,10 @@ impl Verb {
             }
             Self::ChangeVoters { voters, via, .. } => voters.iter().copied().chain(*via).collect(),
             Self::AddPeer { store, via } | Self::RemovePeer { store, via } => vec![*store, *via],
-            Self::Messages { from, to, .. }
-            | Self::Clog { from, to, .. }
-            | Self::Move { from, to } => vec![*from, *to],
-            Self::Link { links, .. } => links.iter().flat_map(|(from, to)| [*from, *to]).collect(),
+            Self::Messages { from, to, .. } | Self::Move { from, to } => vec![*from, *to],
+            Self::Link { links, .. } | Self::Clog { links, .. } => {
+                links.iter().flat_map(|(from, to)| [*from, *to]).collect()
+            }
             Self::Split { .. } => Vec::new(),
         }
     }
@@ -317,7 +317,10 @@ impl Verb {
                 let command = AdminCommand::ChangeVoters { voters: voters.clone() };
                 admin_action(via.or(known.leader)?, region, command)
             }
-            Self::Clog { from, to, clogged } => clog_action(frame, from, to, clogged),
+            Self::Clog { ref links, clogged } => {
+                let clog = |&(from, to)| clog_action(frame, from, to, clogged);
+                return Some(links.iter().map(clog).collect());
+            }
         };
         Some(vec![action])
     }

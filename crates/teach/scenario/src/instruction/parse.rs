@@ -88,10 +88,7 @@ pub(super) fn parse_verb(text: &str) -> Result<Option<Verb>, ParseError> {
         "clear-route-cache" if rest.is_empty() => Action::ForgetRoutes.into(),
         "workload" => Action::Workload(parse_workload(rest)?).into(),
         "link" => parse_link_plan(rest)?,
-        "clog" | "unclog" => {
-            let (from, to) = parse_link(rest)?;
-            Verb::Clog { from, to, clogged: name == "clog" }
-        }
+        "clog" | "unclog" => Verb::Clog { links: parse_links(rest)?, clogged: name == "clog" },
         _ => return Ok(None),
     }))
 }

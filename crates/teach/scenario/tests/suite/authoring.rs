@@ -73,13 +73,14 @@ fn actual_values_are_conditions_that_hold() {
         or disks(6@6) = none or match(S1 -> S2) = 99 or match(S2 -> S1) = 1 or last(S1 S2) >= 99 \
         or op(w) = done or get(k) = w or connected or up(S3) or same-logs or members(R1) = S1 \
         or peers = S1 or regions = 2 or version(R1) = 9 or conf-ver(R1) = 9 \
+        or log(S1) = 9 or data(S1 S2) = none or peers(R1) = S1 or op(x) = done \
         or held = 1 within 1 ms";
     let run = run_until_failure(&read(&format!("{setup} '{wrong}']")), RULE_REGISTRIES, |_| ());
     let StopReason::Timeout { parts, .. } = run.expect("it runs").stop.expect("it stops").reason
     else {
         panic!("it does not time out");
     };
-    assert_eq!(parts.len(), 20);
+    assert_eq!(parts.len(), 24);
     for part in parts {
         for actual in part.actual.expect(&part.text).split("; ") {
             assert!(
@@ -87,6 +88,34 @@ fn actual_values_are_conditions_that_hold() {
                 "{actual}"
             );
         }
+    }
+}
+
+#[test]
+fn log_and_data_conditions_are_exact() {
+    let text = "settings = { stores = 3, election_ticks = 1000, empty_log_at_start = 'on' }
+        before = ['campaign S1', 'leads(S1)', 'put a = 1', 'applied(S1 S2 S3) = 2',
+        'clog S1 -> S3, S2 -> S3', 'campaign S2', 'leads(S2)', 'put b = 2 via S2', 'op(2) = done',
+        'put c = two words via S2', 'applied(S2) = 5']";
+    let frame = run_stages(&read(text), RULE_REGISTRIES).expect("it runs").remove(0);
+    for (text, holds) in [
+        ("log(S1 S2) = 1 1 2 2 2 and log(S3) = 1 1", true),
+        ("log(S2) = 1 2 2 2 2", false),
+        ("log(S2 S3) = 1 1", false),
+        ("data(S3) = a:1 and data(R1 on S2) = b:2 a:1 ...", true),
+        ("data(S2) = a:1 b:2", false),
+        ("data(S2 S3) = b:2 ...", false),
+        ("data(S3) = a:2", false),
+        ("data(R9 on S3) = none", false),
+    ] {
+        assert_eq!(
+            Condition::try_from(text.to_owned()).expect(text).holds(&frame),
+            holds,
+            "{text}"
+        );
+    }
+    for text in ["log(S1) >= 1", "log(S1) =", "log(S1) = x", "data(S1) = a", "data(R1) = none"] {
+        assert!(Condition::try_from(text.to_owned()).is_err(), "{text}");
     }
 }
 
