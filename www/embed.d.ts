@@ -28,7 +28,7 @@ interface RaftPlaygroundAttributes {
   show?: string;
   /** `"auto"`, or the speed relative to real time, from 0.01 to 10. */
   speed?: number | string;
-  /** The label or the number of the stage to open, such as `c` or `3`. */
+  /** The label or the number of the only stage to show, such as `c` or `3`. */
   stage?: number | string;
   /** The lesson step, starting at 1. */
   step?: number | string;

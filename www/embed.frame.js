@@ -82,6 +82,26 @@ new MutationObserver(measureSoon).observe(document.getElementById("app"), change
 measureSoon();
 addEventListener("resize", measureSoon);
 
+// The app draws the panels for printing here. The shadow root keeps their IDs apart from those of
+// the figure.
+const panels = Object.assign(document.createElement("div"), { id: "embed-panels", inert: true });
+const panelsRoot = panels.attachShadow({ mode: "open" });
+panelsRoot.append(document.createElement("div"));
+document.body.append(panels);
+let panelsSize = null;
+new ResizeObserver(() => {
+  const { offsetWidth: width, offsetHeight: height } = panels;
+  if (!height && !panelsSize) return;
+  if (panelsRoot.childElementCount === 1) {
+    const sheets = document.querySelectorAll("link[rel=stylesheet]");
+    panelsRoot.append(...Array.from(sheets, (sheet) => sheet.cloneNode()));
+  }
+  panelsSize = { width, height };
+  panels.style.cssText = `--width: ${width}px; --height: ${height}px`;
+  panels.toggleAttribute("data-drawn", height > 0);
+  postToHost({ event: "panels", ...panelsSize });
+}).observe(panels);
+
 // Intersection is computed against the top-level viewport, even in a cross-origin frame.
 let [isInViewport, wasVisible] = [true, true];
 function updateVisibility() {

@@ -109,6 +109,8 @@
     #frame = null;
     // The height that the frame needs, in pixels.
     #height = INITIAL_HEIGHT;
+    // The size of the panels that the frame prints instead of its figure, if it has any.
+    #panels = null;
     #isReady = false;
     #isVisible = false;
     #lastId = 0;
@@ -242,12 +244,16 @@
       this.style.breakInside = "avoid";
       this.style.minHeight = "";
       if (this.#isDrawn) {
-        const [width, height] = [frame.offsetWidth, frame.offsetHeight];
+        const panels = this.#panels;
+        const [width, height] = panels ?? [frame.offsetWidth, frame.offsetHeight];
+        // A frame cannot break across pages.
+        const maxWidth = panels ? `min(${width}px, ${(95 * width) / height}vh)` : `${width}px`;
         // The ratio of two lengths. Not every browser can divide them.
         const scale = `tan(atan2(100cqw, ${width}px))`;
-        this.style.cssText += `container-type: size; overflow: clip; max-width: ${width}px`;
+        this.style.cssText += `container-type: size; overflow: clip; max-width: ${maxWidth}`;
         this.style.aspectRatio = `${width} / ${height}`;
         frame.style.cssText += `width: ${width}px; max-width: none; scale: ${scale}`;
+        frame.style.height = `${height}px`;
         frame.style.transformOrigin = "0 0";
       } else {
         const link = Object.assign(document.createElement("a"), { href: this.address });
@@ -318,6 +324,7 @@
     #rejectPending(reason) {
       this.#isReady = false;
       this.#isDrawn = false;
+      this.#panels = null;
       this.#drawnObserver.disconnect();
       for (const { reject } of this.#pending.values()) reject(new Error(reason));
       this.#pending.clear();
@@ -346,6 +353,9 @@
         const height = Number(message.height) || INITIAL_HEIGHT;
         this.#height = Math.min(Math.max(height, MIN_HEIGHT), MAX_HEIGHT);
         this.#fit();
+      } else if (message.event === "panels") {
+        const size = [Number(message.width), Number(message.height)];
+        this.#panels = size.every((length) => length > 0) ? size : null;
       } else if (message.event === "file" && ports.length) {
         this.#fetchForFrame(message.address, ports[0]);
       } else if (/^key(down|up)$/.test(message.event)) {

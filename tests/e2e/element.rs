@@ -176,13 +176,41 @@ async fn printed_figure_keeps_its_layout_and_unloaded_one_is_a_link() -> Result<
         dispatchEvent(new Event('afterprint'));
         return [...printed, frame.offsetWidth === 300, unloaded.shadowRoot.textContent === ''];";
     run_parallel(|fixture| async move {
-        let body = "<raft-playground scenario=\"figure-8\"></raft-playground>\
+        let body = "<raft-playground scenario=\"figure-8\" stage=\"c\"></raft-playground>\
             <div style=\"height: 5000px\"></div>\
             <raft-playground scenario=\"joint\" title=\"Later\"></raft-playground>";
         let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
         page.eval_async::<Value>(SEND_COMMAND, &[json!("state")]).await?;
         let checks: Vec<bool> = page.eval_async(PRINT, &[]).await?;
         ensure!(checks.iter().all(|holds| *holds), "{checks:?}");
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
+async fn figure_makes_room_for_its_panels_when_the_page_prints() -> Result<()> {
+    // Figure 8 has two rows of two panels.
+    const HAS_ROOM: &str = "
+        const frame = document.querySelector('raft-playground').shadowRoot.firstChild;
+        dispatchEvent(new Event('beforeprint'));
+        const hasRoom = frame.offsetWidth === 680 && frame.offsetHeight > 600;
+        dispatchEvent(new Event('afterprint'));
+        return hasRoom";
+    const LABELS: &str = "
+        const root = document.querySelector('#embed-panels[data-drawn]').shadowRoot;
+        const panels = root.querySelectorAll('[data-testid=panel]:has([data-testid=store])');
+        return Array.from(panels, (panel) => panel.dataset.label).join('')";
+    run_parallel(|fixture| async move {
+        let body = "<raft-playground scenario=\"figure-8\"></raft-playground>";
+        let (_outer, page) = open_course_page(&fixture, body, &Options::default()).await?;
+        until("the frame has room for the panels", TIMEOUT, || async {
+            Ok(page.eval::<bool>(HAS_ROOM, &[]).await?.then_some(()))
+        })
+        .await?;
+        page.enter_embed("raft-playground").await?;
+        let labels: String = page.eval(LABELS, &[]).await?;
+        ensure!(labels == "abcd", "{labels}");
         Ok(())
     })
     .await

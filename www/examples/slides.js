@@ -7,7 +7,8 @@ const DIRECTIONS = {
 // A figure that does not load must not block the talk.
 const LOAD_TIMEOUT_MS = 5_000;
 
-const figureOn = (slide) => slide?.querySelector("raft-playground");
+// A figure with `stage` is a still picture.
+const figureOn = (slide) => slide?.querySelector("raft-playground:not([stage])");
 
 async function step(slide, direction) {
   const timeout = new Promise((resolve) => setTimeout(resolve, LOAD_TIMEOUT_MS, false));

@@ -1,11 +1,15 @@
 //! Authors a figure or a challenge as its user does: makes, edits, shares and prints its script.
 
 use app_logic::{
-    Event, Msg, commands,
+    Event, Msg,
+    commands::{
+        self,
+        shortcuts::{Focus, KeyPress, msg_for_key},
+    },
     features::{
         caption::Caption,
         challenges::ChallengeView,
-        embed::{CaptionsView, FullPage},
+        embed::{CaptionsView, Figure, FullPage},
         notices::describe_page_notice,
         playback::PlayerMsg,
         script::{EditorView, ScriptMsg, StopView},
@@ -262,6 +266,53 @@ fn stage_parameter_opens_that_stage() {
 }
 
 #[test]
+fn embed_of_one_stage_is_still_and_any_other_prints_panels() {
+    let link = source::describe(FIGURE).link;
+    let failing = source::describe(&FIGURE.replace("leads(S3,", "leads(S2,")).link;
+    for (url, is_still, prints_panels) in [
+        (format!("embed=1{link}"), false, true),
+        (format!("embed=1{link}&stage=2"), false, true),
+        (format!("embed=1&stage=b{link}"), true, false),
+        (format!("embed=1&stage=b&show=stage+controls{link}"), false, false),
+        (format!("embed=1&stage=b{failing}"), false, false),
+        (format!("stage=b{link}"), false, false),
+    ] {
+        let browser = open(&url);
+        let page = &browser.page;
+        assert_eq!(
+            (Figure::is_still(page), Figure::prints_panels(page)),
+            (is_still, prints_panels)
+        );
+        let key = " ".to_owned();
+        let press = KeyPress { key, modified: false, alt: false, held: false, focus: Focus::Page };
+        assert_eq!(msg_for_key(&press, page).is_none(), is_still, "{url}");
+    }
+}
+
+#[test]
+fn html_embeds_a_figure_from_its_first_stage() {
+    let mut author = drop_file(FIGURE);
+    author.send(PlayerMsg::ShowWaypoint(1));
+    assert!(share(&mut author, ShareMsg::CreateLink).contains("&stage=2"));
+    let moment = SharedMoment::new(&author.page).expect("the link is ready");
+    for html in [moment.element_html("", "A"), moment.iframe_html("", "A")] {
+        assert!(html.contains("#run=") && !html.contains("stage="), "{html}");
+    }
+}
+
+#[test]
+fn edited_value_is_reported_with_its_replacement() {
+    let mut author = stale_read();
+    author.send(ShareMsg::CreateLink);
+    author.send(ShareMsg::CreateFigure);
+    edit(&mut author, "\"put x = 2", "\"put x = 7");
+    author.send(ScriptMsg::Run);
+    let stop = stop(&author);
+    assert!(stop[0].ends_with(": The condition did not hold within 10 s."), "{stop:?}");
+    assert_eq!(stop[1], "Instead of `op(2) = done`, found `op(7) = done`.");
+}
+
+#[test]
 fn picture_has_the_title_and_only_a_caption_that_applies() {
     let mut browser = drop_file(FIGURE);
     browser.send(PlayerMsg::ShowWaypoint(2));
@@ -300,8 +351,7 @@ fn stale_read() -> Browser {
     };
     perform(&mut author, submit(Command::put("x", "1"), None));
     perform(&mut author, Msg::Run(commands::ISOLATE.on(first)));
-    let second = leader(&author).map(StoreId::new);
-    perform(&mut author, submit(Command::put("x", "2"), second));
+    perform(&mut author, submit(Command::put("x", "2"), None));
     perform(&mut author, submit(read, Some(first)));
     author
 }

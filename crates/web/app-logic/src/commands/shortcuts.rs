@@ -77,6 +77,9 @@ pub fn msg_for_key(press: &KeyPress, page: &Page) -> Option<Msg> {
     if press.modified && !press.alt && press.key == "p" && script::is_printable(&page.session) {
         return Some(ScriptMsg::ShowPanels(true).into());
     }
+    if Figure::is_still(page) && Figure::new(page).is_quiet() {
+        return None;
+    }
     let is_plain = !press.modified && press.focus != Focus::Text && page.overlay.is_none();
     // A presentation remote sends either pair.
     let is_step = matches!(press.key.as_str(), "ArrowLeft" | "ArrowRight" | "PageUp" | "PageDown");

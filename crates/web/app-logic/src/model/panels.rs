@@ -3,11 +3,10 @@
 
 use protocol::figure::Panel;
 
-use crate::{
-    Model, Page,
-    features::{embed::has_long_logs, map::StageMode},
-    run::Player,
-};
+use crate::{Model, Page, features::map::StageMode, run::Player};
+
+/// A panel with a longer log shows only the terms, because paper cannot scroll.
+const MAX_LABELED_ENTRIES: usize = 4;
 
 #[derive(Debug, Clone, PartialEq)]
 pub struct PrintedPanel {
@@ -26,6 +25,8 @@ impl PrintedPanel {
         let Some(figure) = page.session.recording() else {
             return Vec::new();
         };
+        let mut stores = figure.stage_frames.iter().flat_map(|frame| &frame.stores);
+        let has_long_logs = stores.any(|store| store.entries.len() > MAX_LABELED_ENTRIES);
         let stages = figure.stages.all.iter().zip(figure.stage_frames.iter()).enumerate();
         let panels = stages.map(|(index, (stage, frame))| {
             let mut shown = Page { session: page.session.clone(), ..Page::default() };
@@ -39,7 +40,7 @@ impl PrintedPanel {
                 label: figure.stages.label(index),
                 caption: page.appearance.text(&stage.caption).to_owned(),
                 has_logs: StageMode::shown(&shown) == StageMode::Ring,
-                has_long_logs: has_long_logs(&shown),
+                has_long_logs,
                 has_data: page.session.needs_panel(Panel::Data),
                 model: Model { page: shown, ..Model::default() },
             }

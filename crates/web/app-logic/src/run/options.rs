@@ -100,6 +100,8 @@ pub struct Options {
     pub at: Option<VirtualTime>,
     /// The label or the number of the stage at which to open a figure.
     pub stage: Option<String>,
+    /// Whether `stage` is a parameter. In a link's fragment, it only says where its author was.
+    pub is_stage_chosen: bool,
     /// The parts to show. Empty selects the defaults.
     pub parts: Vec<Part>,
     /// The title. `None` uses the scenario's title or the page name.
@@ -172,7 +174,10 @@ impl Setup {
                     self.parse(name, text, Permission::parse_list, permission::VALID_NAMES);
                 self.address.allowed = Some(allowed.unwrap_or_default());
             }
-            "stage" => self.options.stage = Some(truncate(text, 80)),
+            "stage" => {
+                self.options.stage = Some(truncate(text, 80));
+                self.options.is_stage_chosen = true;
+            }
             "symptom" => self.options.symptom = Some(text.to_owned()),
             "theme" => {
                 self.address.theme = self.parse(name, text, Theme::from_name, "auto, light, dark");

@@ -10,6 +10,8 @@ use crate::{
 
 /// A figure with a longer log shows only the terms, so that all entries stay visible.
 const MAX_LABELED_ENTRIES: usize = 8;
+/// A frame cannot break across pages, and more panels on one page would be illegible.
+const MAX_PRINTED_PANELS: usize = 16;
 
 /// Whether a figure has room only for the terms of the displayed entries.
 #[must_use]
@@ -100,6 +102,34 @@ impl Figure {
     pub const fn is_quiet(&self) -> bool {
         !self.has_toolbar && !self.has_lesson && !self.has_side_panel
     }
+
+    /// Whether the embed is a still picture of one stage, such as one beside a paragraph.
+    #[must_use]
+    pub fn is_still(page: &Page) -> bool {
+        let options = &page.session.setup.options;
+        options.is_stage_chosen
+            && !options.shows(Part::Controls)
+            && !options.shows(Part::Operations)
+            && !page.session.invites_action()
+            && is_complete_figure(page)
+    }
+
+    /// Whether the embed prints all its stages as panels, instead of what it shows.
+    #[must_use]
+    pub fn prints_panels(page: &Page) -> bool {
+        let options = &page.session.setup.options;
+        let stages = page.session.recording().map_or(0, |figure| figure.stage_frames.len());
+        // Panels cannot follow an author's choice of parts or of a caption.
+        (2..=MAX_PRINTED_PANELS).contains(&stages)
+            && options.parts.is_empty()
+            && options.caption.is_none()
+            && !options.is_stage_chosen
+            && is_complete_figure(page)
+    }
+}
+
+fn is_complete_figure(page: &Page) -> bool {
+    page.session.shows_figure() && page.session.recording().is_some_and(|run| run.stop.is_none())
 }
 
 /// The caption of a file that only prepares a cluster. It applies until the reader acts.

@@ -9,6 +9,9 @@ use crate::{
     text::{Message, variants::describe_action_error},
 };
 
+/// A longer condition would push its parts, which say what is wrong, out of sight.
+const MAX_QUOTED_BYTES: usize = 60;
+
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct EditorView {
     pub text: String,
@@ -88,7 +91,11 @@ pub fn describe_stop(stop: &ScriptStop) -> Vec<Message> {
     match &stop.reason {
         StopReason::Timeout { ms, parts } => {
             let seconds = (*ms as f64 / 1_000.0).to_string();
-            let mut all = vec![message!("script-timeout", text, seconds)];
+            let mut all = vec![if text.len() > MAX_QUOTED_BYTES && parts.len() > 1 {
+                message!("script-timeout-parts", seconds)
+            } else {
+                message!("script-timeout", text, seconds)
+            }];
             let (held, failed): (Vec<_>, Vec<_>) = parts.iter().partition(|part| part.holds);
             all.extend(failed.into_iter().chain(held).map(describe_part));
             if parts.iter().all(|part| part.holds) {

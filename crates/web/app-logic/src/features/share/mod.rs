@@ -134,7 +134,9 @@ impl SharedMoment {
     #[must_use]
     pub fn element_html(&self, base: &str, title: &str) -> String {
         let attributes = match self {
-            Self::Recording(_) => format!(r#"link="{}""#, escape_html(&self.url(base))),
+            Self::Recording(fragment) => {
+                format!(r#"link="{}""#, escape_html(&format!("{base}{}", from_start(fragment))))
+            }
             Self::Scenario { id, at: Some(at) } => format!(r#"scenario="{id}" at="{at}""#),
             Self::Scenario { id, at: None } => format!(r#"scenario="{id}""#),
         };
@@ -148,7 +150,7 @@ impl SharedMoment {
     #[must_use]
     pub fn iframe_html(&self, base: &str, title: &str) -> String {
         let url = match self {
-            Self::Recording(fragment) => format!("{base}?embed=1{fragment}"),
+            Self::Recording(fragment) => format!("{base}?embed=1{}", from_start(fragment)),
             Self::Scenario { .. } => format!("{}&embed=1", self.url(base)),
         };
         format!(
@@ -161,8 +163,17 @@ impl SharedMoment {
     }
 
     fn link_html(&self, base: &str, title: &str) -> String {
-        format!(r#"<a href="{}">{}</a>"#, escape_html(&self.url(base)), escape_html(title))
+        let url = match self {
+            Self::Recording(fragment) => format!("{base}{}", from_start(fragment)),
+            Self::Scenario { .. } => self.url(base),
+        };
+        format!(r#"<a href="{}">{}</a>"#, escape_html(&url), escape_html(title))
     }
+}
+
+/// A course page tells a figure from its first stage, wherever its author happened to be.
+fn from_start(fragment: &str) -> &str {
+    fragment.split_once("&stage=").map_or(fragment, |(figure, _)| figure)
 }
 
 /// The parts of the view that differ from how a run opens, for the end of a link.

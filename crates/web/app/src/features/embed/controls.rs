@@ -1,7 +1,7 @@
 use app_logic::{
     Msg,
     features::{
-        embed::{FullPage, HostMsg, Shows, reset_figure},
+        embed::{Figure, FullPage, HostMsg, Shows, reset_figure},
         playback::{PlaybackMsg, PlayerMsg},
     },
 };
@@ -24,7 +24,7 @@ pub(super) struct FigureControlsProps {
     pub has_speed: bool,
 }
 
-/// The row below a figure. It always has the play button, because a figure may start paused.
+/// The row below a figure. Only a still one lacks the play button, because others may start paused.
 #[component]
 pub(super) fn FigureControls(
     &FigureControlsProps { has_steps, has_speed }: &FigureControlsProps,
@@ -35,6 +35,14 @@ pub(super) fn FigureControls(
     let reset = use_selector(reset_figure);
     let has_waypoints = *use_selector(|page| page.session.waypoint_position().is_some());
     let is_figure = *use_selector(|page| page.session.shows_figure());
+    let is_still = *use_selector(Figure::is_still);
+    if is_still {
+        return html! {
+            <footer class="figure-controls">
+                <div class="figure-controls__end"><Explore /></div>
+            </footer>
+        };
+    }
     html! {
         <footer class="figure-controls">
             <PlayButton labeled=true />

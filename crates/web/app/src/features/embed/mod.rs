@@ -22,7 +22,7 @@ use crate::{
         operations::Toolbar,
         playback::OutageLinks,
         regions::RegionBar,
-        script::ScriptStop,
+        script::{EmbedPanels, ScriptStop},
         side_panel::SidePanel,
         stage::{Stage, StagePicture},
         timeline::Timeline,
@@ -92,6 +92,7 @@ pub fn FigurePage() -> Html {
                 <Timeline />
             }
             <Footer figure={&figure} />
+            <EmbedPanels />
         </main>
     }
 }

@@ -10,6 +10,7 @@ script-stopped-before = The script stopped on the way to ({ $stage }).
 script-stopped-note = This is the cluster when the line failed.
 script-line = Line { $line }: { $problem }
 script-timeout = `{ $text }` did not hold within { $seconds } s.
+script-timeout-parts = The condition did not hold within { $seconds } s.
 script-too-brief = It has not held for as long as `for` requires.
 script-no-target = `{ $text }` has no target. The replica, leader or message does not exist at this moment.
 script-rejected = `{ $text }` was rejected.

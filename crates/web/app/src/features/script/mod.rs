@@ -7,7 +7,10 @@ use app_logic::features::script::StopView;
 use ui::RichText;
 use yew::prelude::*;
 
-pub use self::{editor::ScriptTab, panels::PanelsPage};
+pub use self::{
+    editor::ScriptTab,
+    panels::{EmbedPanels, PanelsPage},
+};
 use crate::hooks::{use_selector, use_translation};
 
 /// The line at which the displayed run has stopped, and what each part of its condition found.

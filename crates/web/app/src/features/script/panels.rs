@@ -1,10 +1,15 @@
 use app_logic::{
-    features::{script::ScriptMsg, share},
+    features::{embed::Figure, script::ScriptMsg, share},
     model::PrintedPanel,
 };
 use gloo_timers::callback::Timeout;
 use i18n::key;
-use ui::{Button, Variant, browser::window};
+use ui::{
+    Button, IconSprite, Variant,
+    browser::{document, property, window},
+};
+use wasm_bindgen::JsCast;
+use web_sys::Element;
 use yew::prelude::*;
 
 use crate::{
@@ -15,6 +20,8 @@ use crate::{
 
 /// The panels measure and draw themselves first, because no script runs during printing.
 const PRINT_DELAY_MS: u32 = 500;
+/// An embed first shows its figure.
+const PREPARE_DELAY_MS: u32 = 300;
 
 /// The stages of the displayed figure, side by side as in a paper.
 #[component]
@@ -48,6 +55,48 @@ pub fn PanelsPage() -> Html {
             <div class="panels__grid">{ Html::clone(&panels) }</div>
         </main>
     }
+}
+
+/// The panels that an embed prints. Its host page gives no notice before it prints, so they are
+/// drawn in advance, in a hidden place that `www/embed.frame.js` provides.
+#[component]
+pub fn EmbedPanels() -> Html {
+    let shared = use_shared_model();
+    let title = use_selector(|page| Figure::new(page).title);
+    let wanted = use_selector(|page| Figure::prints_panels(page).then_some(page.appearance.lang));
+    let panels = use_state(Vec::new);
+    let setter = panels.setter();
+    use_effect_with(*wanted, move |_| {
+        let timer = Timeout::new(PREPARE_DELAY_MS, move || {
+            if shared.read(|model| Figure::prints_panels(model)) {
+                setter.set(
+                    shared.read(|model| PrintedPanel::all(model)).into_iter().map(panel).collect(),
+                );
+            }
+        });
+        || drop(timer)
+    });
+    let Some(place) = hidden_place().filter(|_| wanted.is_some() && !panels.is_empty()) else {
+        return Html::default();
+    };
+    // A few make one row, and more make a square, so that they fit on a page.
+    let count = panels.len();
+    let columns = if count <= 3 { count } else { (count - 1).isqrt() + 1 };
+    let content = html! {
+        <div class="panels panels--embedded" style={format!("--columns:{columns}")}>
+            <IconSprite />
+            if let Some(title) = Option::clone(&title) {
+                <h1 class="panels__title">{ title }</h1>
+            }
+            <div class="panels__grid">{ panels.iter().cloned().collect::<Html>() }</div>
+        </div>
+    };
+    create_portal(content, place)
+}
+
+fn hidden_place() -> Option<Element> {
+    let host = document().get_element_by_id("embed-panels")?;
+    property(&property(&host, "shadowRoot"), "firstChild").dyn_into().ok()
 }
 
 fn panel(panel: PrintedPanel) -> Html {

@@ -10,6 +10,7 @@ script-stopped-before = 脚本在到达 ({ $stage }) 之前停止。
 script-stopped-note = 这是该行失败时的集群。
 script-line = 第 { $line } 行：{ $problem }
 script-timeout = `{ $text }` 在 { $seconds } 秒内未成立。
+script-timeout-parts = 条件在 { $seconds } 秒内未成立。
 script-too-brief = 它持续的时间未达到 `for` 的要求。
 script-no-target = `{ $text }` 没有目标。此刻不存在相应的副本、Leader 或消息。
 script-rejected = `{ $text }` 被拒绝。
