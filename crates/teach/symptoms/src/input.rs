@@ -128,8 +128,11 @@ fn starts_message(line: &str) -> bool {
 pub(crate) fn normalize(pasted: &str) -> String {
     let mut text = String::with_capacity(pasted.len());
     let mut chars = pasted.chars().peekable();
+    let is_quoted = pasted.trim_start().starts_with('>');
     while let Some(char) = chars.next() {
         match char {
+            // A mail or a forum marks each line of a quotation, also within a wrapped word.
+            '>' if is_quoted && (text.is_empty() || text.ends_with('\n')) => {}
             '!'..='~' => text.push(char),
             '\u{1b}' => skip_escape(&mut chars),
             '\n' => {
@@ -139,8 +142,8 @@ pub(crate) fn normalize(pasted: &str) -> String {
                 text.push('\n');
             }
             // Collapse whitespace, because the same message may be printed with tabs or several
-            // spaces.
-            _ if char.is_whitespace() => {
+            // spaces. The borders of a terminal's panes count as spaces too.
+            _ if char.is_whitespace() || matches!(char, '│' | '┃' | '║') => {
                 if !text.is_empty() && !text.ends_with([' ', '\n']) {
                     text.push(' ');
                 }
@@ -201,6 +204,14 @@ mod tests {
     fn typographic_punctuation_becomes_ascii() {
         let pasted = "\u{feff}can’t “a”\u{a0}– one（７），1 ≠ 2…\u{200b} 【键】";
         assert_eq!(normalize(pasted), "can't \"a\" - one(7),1 != 2... [键]");
+    }
+
+    #[test]
+    fn margins_of_wrapped_lines_are_dropped() {
+        for pasted in ["> 2 > rea\n> > ch\n", "│ 2 > rea │\n│ ch │\n"] {
+            assert_eq!(normalize(pasted), "2 > rea\nch\n");
+        }
+        assert_eq!(normalize("2\n> 1"), "2\n> 1");
     }
 
     #[test]
