@@ -126,13 +126,6 @@ impl Finder {
             .any(|cause| !has_demo(&cause.bug) && !cause.bug.is_empty())
     }
 
-    /// Whether the latest query is still pending.
-    #[must_use]
-    pub fn is_query_pending(&self) -> bool {
-        let answered = self.answer.as_ref().map(|answer| answer.number);
-        self.failure.is_none() && answered != Some(self.query_number)
-    }
-
     /// Whether the search dialog is waiting for its answer.
     #[must_use]
     pub const fn awaits_suggestions(&self) -> bool {

@@ -263,9 +263,10 @@ mod tests {
         let mut model = open_page(frame(1_000));
         search(&mut model, "request timeout");
         let old = model.finder.answer.as_deref().cloned().expect("answer should be set");
-        dispatch(&mut model, Msg::Finder(FinderMsg::Query("something else".to_owned())));
+        search(&mut model, "find no region");
+        let latest = model.finder.answer.clone();
         model.update(Event::Finder(Ok(old)), 0.0);
-        assert!(model.finder.is_query_pending());
+        assert_eq!(model.finder.answer, latest);
     }
 
     #[test]
