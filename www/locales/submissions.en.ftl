@@ -39,6 +39,7 @@ submissions-invalid = Invalid challenge: { $reason }
 submissions-progress = Checking: { $done } of { $lines }
 submissions-summary = { $reached } of { $total } reached the goal
 submissions-summary-unchecked = { $reached } of { $total } reached the goal, { $unchecked } not checked
+submissions-summary-refused = No link counts. Is this the challenge that you assigned?
 submissions-privacy = Each link is replayed in this browser. Nothing is uploaded.
 submissions-copy = Copy as a table
 submissions-copied = Copied
@@ -89,6 +90,7 @@ submissions-other-run = Replaying the actions gives a different run. The link wa
 ## A link that cannot be checked
 
 submissions-several-links = This row has several links. Keep only one.
+submissions-script = The link has a challenge or a figure, but no run. Students get their link from “Submit”.
 submissions-damaged = The link is corrupt, or its run data is truncated at { $length } characters.
 submissions-older = The link is from an older version of the playground. Check it with that version.
 submissions-newer = The link is from a newer version of the playground. Check it with that version.

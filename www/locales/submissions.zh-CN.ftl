@@ -39,6 +39,7 @@ submissions-invalid = 挑战无法使用：{ $reason }
 submissions-progress = 正在检查：{ $done } / { $lines }
 submissions-summary = { $total } 份中有 { $reached } 份达到目标
 submissions-summary-unchecked = { $total } 份中有 { $reached } 份达到目标，{ $unchecked } 份未检查
+submissions-summary-refused = 所有链接都无效。这是你布置的挑战吗？
 submissions-privacy = 每个链接都在这个浏览器里重新运行，不会上传任何内容。
 submissions-copy = 复制为表格
 submissions-copied = 已复制
@@ -89,6 +90,7 @@ submissions-other-run = 重放这些操作得到的运行与链接不符。链�
 ## A link that cannot be checked
 
 submissions-several-links = 这一行有多个链接。请只保留一个。
+submissions-script = 这个链接只有挑战或图解，没有运行。学生的链接要通过“提交”获得。
 submissions-damaged = 链接已损坏，或其运行部分在 { $length } 个字符后被截断。
 submissions-older = 链接来自较旧版本的 Playground。请用该版本检查。
 submissions-newer = 链接来自较新版本的 Playground。请用该版本检查。

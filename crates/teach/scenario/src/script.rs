@@ -218,12 +218,6 @@ impl Script {
         self
     }
 
-    /// Returns whether the next line is an instruction.
-    #[must_use]
-    pub fn is_at_instruction(&self) -> bool {
-        matches!(self.lines.front(), Some(Line::Do(_)))
-    }
-
     /// Returns whether the next line waits for a duration or for conditions.
     #[must_use]
     pub fn is_waiting(&self) -> bool {

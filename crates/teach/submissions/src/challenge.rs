@@ -18,7 +18,7 @@ use scenario::{
 use teach_types::{
     assignment::Assignment,
     challenge::{address_of_name, built_in_file},
-    link::decode_fragment,
+    link::{LinkError, decode_fragment},
     shared_figure::LinkPayload,
     submissions::{File, Task},
     text_file::{self, NotText},
@@ -36,8 +36,8 @@ const DISPLAY_ATTRIBUTES: [&str; 22] = [
     "until",
 ];
 /// The parameters, besides the settings, that show a URL to be one of the playground.
-const ASSIGNMENT_PARAMETERS: [&str; 6] =
-    ["allow", "embed", "goal", "link", "recording", "scenario"];
+/// Course systems use `embed` too.
+const ASSIGNMENT_PARAMETERS: [&str; 5] = ["allow", "goal", "link", "recording", "scenario"];
 /// Name prefixes of attributes that affect neither the run nor its result.
 const DISPLAY_ATTRIBUTE_PREFIXES: [&str; 3] = ["aria_", "data_", "on"];
 
@@ -69,6 +69,8 @@ pub enum TaskError {
     /// The comparison with correct Raft repeats the run on a new cluster.
     #[error("a challenge with a bug cannot start after a reload; start over and record it again")]
     BugAfterReload,
+    #[error(transparent)]
+    Link(#[from] LinkError),
     #[error(transparent)]
     Setting(#[from] SettingError),
     #[error(transparent)]
@@ -197,13 +199,12 @@ fn parse_permissions(text: &str) -> Result<Vec<Permission>, TaskError> {
 
 fn is_display_attribute(name: &str) -> bool {
     let has_prefix = DISPLAY_ATTRIBUTE_PREFIXES.iter().any(|prefix| name.starts_with(prefix));
-    let is_setting = SettingSpec::by_name(name).is_ok();
-    DISPLAY_ATTRIBUTES.contains(&name) || (has_prefix && !is_setting)
+    DISPLAY_ATTRIBUTES.contains(&name) || has_prefix
 }
 
 impl Embed {
     fn read(text: &str) -> Result<Self, TaskError> {
-        let Assignment { parameters, base } = Assignment::parse(text);
+        let Assignment { parameters, base, .. } = Assignment::parse(text);
         let is_ours = |(name, _): &(String, String)| {
             ASSIGNMENT_PARAMETERS.contains(&name.as_str()) || SettingSpec::by_name(name).is_ok()
         };
@@ -220,8 +221,8 @@ impl Embed {
                 "scenario" => embed.scenario = address_of_name(&value).or(Some(value)),
                 "recording" => embed.recording = Some(value),
                 "link" => {
-                    let run = value.find('#').and_then(|at| decode_fragment(&value[at..])?.ok());
-                    embed.link = Some(run.ok_or_else(invalid)?);
+                    let run = value.find('#').and_then(|at| decode_fragment(&value[at..]));
+                    embed.link = Some(run.ok_or_else(invalid)??);
                 }
                 "at" => match Line::try_from(format!("run {value} s")) {
                     Ok(Line::Run(us)) => embed.at = Some(VirtualTime::new(us)),

@@ -251,6 +251,7 @@ fn decode_segment(submission: &Submission) -> Result<Segment, LinkVerdict> {
     let fragment = match &submission.runs[..] {
         [] => return Err(LinkVerdict::NoLink),
         [only] if only.len() > MAX_LENGTH => return Err(RUN_TOO_LONG),
+        _ if !submission.has_run() => return Err(LinkVerdict::Script),
         [only] => only,
         _ => return Err(LinkVerdict::Unchecked(Unchecked::SeveralLinks)),
     };

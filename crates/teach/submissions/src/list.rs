@@ -3,12 +3,16 @@
 //! The `csv` crate does not fit. It skips empty rows, needs to know the separator, and lets one
 //! unclosed quote in a typed list swallow all later rows.
 
-use std::borrow::Cow;
+use std::{
+    borrow::Cow,
+    collections::{BTreeMap, BTreeSet},
+};
 
 use i18n::{Message, message};
 use serde::{Deserialize, Serialize};
 use teach_types::{
-    link::find_links,
+    link::{decode_fragment, find_links},
+    shared_figure::SCRIPT_MAGIC,
     submissions::{MAX_LIST_BYTES, MAX_LIST_MEGABYTES, MAX_LIST_ROWS},
 };
 
@@ -42,9 +46,19 @@ impl ListError {
 pub struct Submission {
     /// All text of the row except its links, because any cell could hold the student's name.
     pub name: String,
-    /// The distinct recorded runs in the row, each as a URL fragment (`#run=…`). The rest of each
-    /// URL is discarded, because it is untrusted and could point to any site.
+    /// The distinct recorded runs in the row, or else its scripts, each as a URL fragment
+    /// (`#run=…`). The rest of each URL is discarded, because it could point to any site.
     pub runs: Vec<String>,
+}
+
+impl Submission {
+    pub(crate) fn has_run(&self) -> bool {
+        self.runs.iter().any(|fragment| !is_script(fragment))
+    }
+}
+
+fn is_script(fragment: &str) -> bool {
+    matches!(decode_fragment(fragment), Some(Ok(payload)) if payload.starts_with(SCRIPT_MAGIC))
 }
 
 /// Reads every row, also a header or an empty one, so that the results line up with the spreadsheet
@@ -63,32 +77,54 @@ pub fn parse_submission_list(text: &str) -> Result<Vec<Submission>, ListError> {
         Some(("sep=;" | "sep=," | "sep=\t", rows)) => rows,
         _ => &text,
     };
-    // Among tabs, a quote after a comma is only text.
-    let has_tabs = rest.lines().find(|line| !line.is_empty()).is_some_and(|row| row.contains('\t'));
-    let separators: &[char] = if has_tabs { &['\t'] } else { &CELL_SEPARATORS };
+    let has_tabs = starts_with_tabbed_cell(rest.trim_start_matches('\n'));
     let mut list = Vec::new();
+    let mut widths = BTreeMap::<usize, usize>::new();
+    let mut line_widths = Vec::new();
     while !rest.is_empty() {
         if list.len() == MAX_LIST_ROWS {
             return Err(ListError::TooManyRows);
         }
+        // Among tabs, a quote after a comma is only text.
+        let is_tabbed = has_tabs && starts_with_tabbed_cell(rest);
+        let separators: &[char] = if is_tabbed { &['\t'] } else { &CELL_SEPARATORS };
         let (row, remaining) = Row::split(rest, separators);
-        if row.may_be_several(separators) {
-            return Err(ListError::AmbiguousQuote(list.len() + 1));
+        if let Some(lines) = row.outer_lines() {
+            let counts = lines.map(|line| row.count_separators(line, separators));
+            if row.may_be_several(lines, counts) {
+                return Err(ListError::AmbiguousQuote(list.len() + 1));
+            }
+            line_widths.push((list.len() + 1, counts));
+        }
+        if row.separator_count > 0 {
+            *widths.entry(row.separator_count).or_default() += 1;
         }
         list.push(row.into_submission());
         rest = remaining;
     }
-    if list.iter().all(|submission| submission.runs.is_empty()) {
+    // If a stray quote is closed in an earlier column, only the other rows show that this one is
+    // too wide, and that its lines are whole rows.
+    if let Some((usual, _)) = widths.into_iter().rev().max_by_key(|(_, rows)| *rows)
+        && let Some((row, _)) = line_widths.iter().find(|(_, counts)| *counts == [usual; 2])
+    {
+        return Err(ListError::AmbiguousQuote(*row));
+    }
+    if !list.iter().any(Submission::has_run) {
         return Err(ListError::NoLinks);
     }
     Ok(list)
+}
+
+/// Whether the first line has a tab that no quote precedes.
+fn starts_with_tabbed_cell(text: &str) -> bool {
+    text.chars().find(|ch| matches!(ch, '\t' | '"' | '\n')) == Some('\t')
 }
 
 #[derive(Default)]
 struct Row<'a> {
     source: &'a str,
     name: String,
-    runs: Vec<String>,
+    runs: BTreeSet<String>,
     separator_count: usize,
     /// Whether a cell with a line break starts and ends with what could be a ditto mark.
     has_ditto_marks: bool,
@@ -115,24 +151,27 @@ impl<'a> Row<'a> {
                 row.source = &text[..text.len() - after.len()];
                 return (row, after.strip_prefix('\n').unwrap_or(after));
             };
-            row.separator_count += 1;
-            rest = next;
+            // Exports pad their rows with empty cells.
+            rest = next.trim_start_matches(separators);
+            row.separator_count += 1 + next[..next.len() - rest.len()].chars().count();
         }
     }
 
-    /// Whether the row has several lines, of which the first and the last look like whole rows.
-    fn may_be_several(&self, separators: &[char]) -> bool {
-        let (Some((first, _)), Some((_, last))) =
-            (self.source.split_once('\n'), self.source.rsplit_once('\n'))
-        else {
-            return false;
-        };
-        let counts = [first, last].map(|line| {
-            // In a table, these are the commas of a sentence.
-            let in_prose = line.matches(", ").chain(line.matches('，')).count();
-            let all = line.matches(separators).count();
-            if self.separator_count > 0 && separators.len() > 1 { all - in_prose } else { all }
-        });
+    /// The first and the last line, if the row has several.
+    fn outer_lines(&self) -> Option<[&'a str; 2]> {
+        Some([self.source.split_once('\n')?.0, self.source.rsplit_once('\n')?.1])
+    }
+
+    /// How many separators `line` would have as a row of its own.
+    fn count_separators(&self, line: &str, separators: &[char]) -> usize {
+        // In a table, these are the commas of a sentence.
+        let in_prose = line.matches(", ").chain(line.matches('，')).count();
+        let all = line.matches(separators).count();
+        if self.separator_count > 0 && separators.len() > 1 { all - in_prose } else { all }
+    }
+
+    /// Whether the outer lines, which have `counts` separators, look like whole rows.
+    fn may_be_several(&self, [first, last]: [&str; 2], counts: [usize; 2]) -> bool {
         let have_links = [first, last].iter().all(|line| !find_links(line).is_empty());
         let have_all_cells = counts.iter().all(|count| *count >= self.separator_count);
         let have_same_cells = counts[0] == counts[1] && counts[0] > 0;
@@ -150,7 +189,7 @@ impl<'a> Row<'a> {
             self.push_text(before.trim_end_matches([':', '：', ',', '<']));
             start =
                 cell.len() - cell[link.range.end..].trim_start_matches([':', '：', ',', '>']).len();
-            self.runs.push(link.fragment);
+            self.runs.insert(link.fragment);
         }
         self.push_text(&cell[start..]);
     }
@@ -163,10 +202,18 @@ impl<'a> Row<'a> {
         self.name += text;
     }
 
-    fn into_submission(mut self) -> Submission {
-        self.runs.sort();
-        self.runs.dedup();
-        Submission { name: sanitize(&self.name), runs: self.runs }
+    fn into_submission(self) -> Submission {
+        let mut submission = Submission { name: sanitize(&self.name), runs: Vec::new() };
+        for run in self.runs {
+            // A chat shows a shortened link beside the whole one.
+            submission.runs.pop_if(|shorter| run.starts_with(shorter.as_str()));
+            submission.runs.push(run);
+        }
+        // An export can repeat the question, with the assignment's link, in every row.
+        if submission.has_run() {
+            submission.runs.retain(|fragment| !is_script(fragment));
+        }
+        submission
     }
 }
 

@@ -44,7 +44,7 @@ pub(crate) struct Player<'a> {
     goal: Goal,
     /// The rest of the challenge's script, or `None` once the student has acted.
     sequel: Option<Script>,
-    /// The actions that the student performed before the goal was reached or violated.
+    /// The actions that the student has performed so far.
     actions: Vec<StudentAction>,
     /// The first action that the cluster has rejected, as a scenario line.
     pub(crate) skipped: Option<String>,
@@ -114,7 +114,7 @@ impl<'a> Player<'a> {
         if self.allowed.is_some_and(|allowed| !allowed.contains(&permission)) {
             return Err(Refusal::Forbidden { at, action: line, permission });
         }
-        if self.apply_action(&action) && self.decided.is_none() {
+        if self.apply_action(&action) {
             self.actions.push(StudentAction { at, action, line });
         }
         Ok(())
@@ -124,7 +124,7 @@ impl<'a> Player<'a> {
     /// due to perform next. If so, returns those actions. They may have been recorded later than
     /// they were due, because the script pauses while the student single-steps.
     fn match_scripted_actions(&mut self, first: &RecordedInput) -> Option<Vec<Action>> {
-        let mut sequel = self.sequel.take().filter(Script::is_at_instruction)?;
+        let mut sequel = self.sequel.take()?;
         let Ok(ScriptStep::Act(actions)) = sequel.next(&self.host.frame()) else {
             return None;
         };
@@ -135,7 +135,7 @@ impl<'a> Player<'a> {
                     && recorded.at == first.at
             })
         };
-        if actions.is_empty() || !first.at.closed || !actions.iter().all(is_next_input) {
+        if !first.at.closed || !actions.iter().all(is_next_input) {
             return None;
         }
         self.sequel = Some(sequel);

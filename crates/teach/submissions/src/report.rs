@@ -46,7 +46,7 @@ pub fn build_result_row(submission: &Submission, outcome: &LinkVerdict, locale: 
         }
         LinkVerdict::Played(_) => (Status::Missed, key!("submissions-missed")),
         LinkVerdict::Refused(_) => (Status::Refused, key!("submissions-refused")),
-        LinkVerdict::NoLink => (Status::NoLink, key!("submissions-no-link")),
+        LinkVerdict::NoLink | LinkVerdict::Script => (Status::NoLink, key!("submissions-no-link")),
         LinkVerdict::Unchecked(_) => (Status::Unchecked, key!("submissions-unchecked")),
     };
     let details = outcome
@@ -72,7 +72,7 @@ pub fn build_result_row(submission: &Submission, outcome: &LinkVerdict, locale: 
             row.fingerprint = (!played.actions.is_empty()).then_some(played.fingerprint);
         }
         LinkVerdict::Unchecked(Unchecked::Damaged(_) | Unchecked::SeveralLinks) => row.run = None,
-        LinkVerdict::Unchecked(_) | LinkVerdict::Refused(_) | LinkVerdict::NoLink => {}
+        _ => {}
     }
     row
 }
@@ -105,6 +105,8 @@ fn summarize(rows: &[Row]) -> Message {
     let unchecked = count(Status::Unchecked);
     let message = if waiting > 0 {
         message!("submissions-progress", done = rows.len() - waiting)
+    } else if count(Status::Refused) > 0 && count(Status::Reached) + count(Status::Missed) == 0 {
+        message!("submissions-summary-refused")
     } else if unchecked > 0 {
         message!("submissions-summary-unchecked", unchecked)
     } else {
@@ -125,6 +127,7 @@ impl LinkVerdict {
             Self::Refused(reason) => vec![reason.message()],
             Self::Unchecked(reason) => reason.messages(),
             Self::NoLink => Vec::new(),
+            Self::Script => vec![message!("submissions-script")],
         }
     }
 }

@@ -15,6 +15,8 @@ pub enum LinkVerdict {
     Unchecked(Unchecked),
     /// The row is not a submission, but for example a header.
     NoLink,
+    /// The row has no run, but a link with a script, such as the assignment.
+    Script,
 }
 
 impl From<Refusal> for LinkVerdict {

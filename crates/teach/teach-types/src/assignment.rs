@@ -18,6 +18,8 @@ pub struct Assignment {
     pub parameters: Vec<(String, String)>,
     /// The URL of the playground's directory, or `None` for an element.
     pub base: Option<String>,
+    /// Whether this is a URL or an element. Attributes alone can also add to a file.
+    is_whole: bool,
 }
 
 impl Assignment {
@@ -28,13 +30,16 @@ impl Assignment {
         if ["https://", "http://", "?"].iter().any(|prefix| text.starts_with(prefix)) {
             return Self::of_url(&unescape(text));
         }
+        // The source of a course page can have other iframes, such as videos.
+        if let Some((_, rest)) = text.split_once(OPENING_TAG) {
+            return Self { parameters: parse_attributes(rest), base: None, is_whole: true };
+        }
         if let Some((_, rest)) = text.split_once("<iframe")
             && let Some((_, url)) = parse_attributes(rest).iter().find(|(name, _)| name == "src")
         {
             return Self::of_url(url);
         }
-        let attributes = text.split_once(OPENING_TAG).map_or(text, |(_, rest)| rest);
-        Self { parameters: parse_attributes(attributes), base: None }
+        Self { parameters: parse_attributes(text), base: None, is_whole: false }
     }
 
     fn of_url(url: &str) -> Self {
@@ -49,7 +54,7 @@ impl Assignment {
         if !crate::link::find_links(&url[address.len()..]).is_empty() {
             parameters.push(("link".to_owned(), url.to_owned()));
         }
-        Self { parameters, base: Some(directory.to_owned()) }
+        Self { parameters, base: Some(directory.to_owned()), is_whole: true }
     }
 
     /// The name or address of the scenario, the recording or the link that students start from.
@@ -63,7 +68,7 @@ impl Assignment {
     pub fn replaces_file(&self, name: &str) -> bool {
         let Some(start) = self.start() else {
             let is_setting = |(name, _): &(String, String)| SettingSpec::by_name(name).is_ok();
-            return self.base.is_some() || self.parameters.iter().any(is_setting);
+            return self.is_whole || self.parameters.iter().any(is_setting);
         };
         start.rsplit('/').next() != Some(name) || self.file_url().is_some()
     }

@@ -199,3 +199,23 @@ fn challenge_that_is_not_text_says_so() {
         assert!(matches!(error, Some(TaskError::NotText { .. })), "{error:?}");
     }
 }
+
+#[test]
+fn no_setting_is_taken_for_a_display_attribute() {
+    for spec in types::settings::TABLE {
+        let error = PreparedChallenge::open(&task_from_embed(&format!("{}=?", spec.name))).err();
+        assert!(matches!(error, Some(TaskError::Setting(_))), "{}: {error:?}", spec.name);
+    }
+}
+
+#[test]
+fn first_rejected_action_is_named() {
+    let starts = [1, 2].map(|store| Action::Start { store: StoreId::new(store) });
+    let recording = record_student_run(CHALLENGE, &["run 1 s"]).append_actions(starts.into());
+    let task = Task { allow: "restart".to_owned(), ..task_from_file(CHALLENGE, "") };
+    let verdict = check_recording(&task, &recording);
+    let LinkVerdict::Unchecked(Unchecked::NotRepeated { skipped, .. }) = verdict else {
+        panic!("{verdict:?}");
+    };
+    assert_eq!(skipped.as_deref(), Some("restart S1"));
+}

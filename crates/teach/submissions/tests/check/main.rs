@@ -4,6 +4,7 @@
 mod challenges;
 mod guards;
 mod random_moves;
+mod rounds;
 mod sheets;
 mod upgrades;
 
@@ -85,6 +86,15 @@ fn check_recording(task: &Task, recording: &Recording) -> LinkVerdict {
 
 fn check_against_default_challenge(recording: &Recording) -> LinkVerdict {
     check_recording(&task_from_file(CHALLENGE, ""), recording)
+}
+
+fn report_of(list: &str) -> Report {
+    let challenge =
+        PreparedChallenge::open(&task_from_file(CHALLENGE, "")).expect("invalid challenge");
+    let locale = report::load_locale(Lang::En);
+    let row =
+        |one: &Submission| report::build_result_row(one, &challenge.check(one, &|| false), &locale);
+    report::build_report(&challenge, parse_list(list).iter().map(row).collect(), &locale)
 }
 
 #[track_caller]
@@ -442,6 +452,12 @@ fn invalid_challenge_reports_cause() {
         (task_from_embed("a.b/week5"), "not an assignment"),
         (task_from_embed("https://a.b/week5#running"), "not an assignment"),
         (Task { goal: "connected".to_owned(), ..task_from_embed("https://a.b/w5?id=3") }, "not an"),
+        (
+            Task { goal: "connected".to_owned(), ..task_from_embed("https://a.b/?embed=1") },
+            "not an",
+        ),
+        (task_from_embed("<iframe src='https://a.b/'></iframe><raft-playground>"), "no goal"),
+        (task_from_embed("https://a.b/#run=yAAAAIrSLJpSUGZo"), "truncated"),
         (task_from_embed("<iframe src='https://a.b/week5.html'>"), "not an assignment"),
         (
             Task { embed: "scenario=figure-8".to_owned(), ..task_from_file("", "connected") },
@@ -477,13 +493,7 @@ fn table_keeps_order_marks_duplicates_and_escapes_formulas() {
     let cut = &solved[..55];
     let list =
         format!("=1+1,{solved}\n\n\"a\tb\x1b\",{copied}\nIda,{idle}\nIvo,{idle}\nCut,{cut}\nNone");
-    let challenge =
-        PreparedChallenge::open(&task_from_file(CHALLENGE, "")).expect("invalid challenge");
-    let locale = report::load_locale(Lang::En);
-    let row =
-        |one: &Submission| report::build_result_row(one, &challenge.check(one, &|| false), &locale);
-    let rows = parse_list(&list).iter().map(row).collect();
-    let Report { summary, rows, table, .. } = report::build_report(&challenge, rows, &locale);
+    let Report { summary, rows, table, .. } = report_of(&list);
     assert_eq!(summary, "2 of 5 reached the goal, 1 not checked");
     assert_eq!((rows[1].status, &rows[5].run), (Status::NoLink, &None));
     let lines = table.lines().map(|line| line.split('\t').collect());

@@ -107,6 +107,51 @@ fn stray_quotes_that_pair_up_name_their_row() {
 }
 
 #[test]
+fn stray_quote_that_is_closed_in_an_earlier_column_names_its_row() {
+    for rows in ["Zoë,LINK,\"late\nBen 13\",LINK,", "Zoë,\"late,\nCy,,\nBen 13\",,LINK"] {
+        for separator in [",", "\t"] {
+            let list = format!("Name,Link,Note\n{rows}\nDee,LINK,").replace(',', separator);
+            let list = list.replace("LINK", &encode_fragment(b"a run"));
+            assert_eq!(parse_submission_list(&list), Err(ListError::AmbiguousQuote(2)), "{list}");
+        }
+    }
+}
+
+#[test]
+fn tab_in_the_first_row_does_not_split_later_answers() {
+    for first in ["Zoë,\"\tLINK\nlate\"", "Zoë\tLINK\tlate"] {
+        let list = format!("{first}\nBen,\"LINK\nthanks\"");
+        assert_rows(&list, &[("Zoë, late", true), ("Ben, thanks", true)]);
+    }
+}
+
+#[test]
+fn shortened_copy_of_a_link_is_no_second_link() {
+    let short = &encode_fragment(b"a recorded run")[..20];
+    assert_rows(&format!("Zoë,https://a.b/{short}... <LINK>"), &[("Zoë", true)]);
+}
+
+#[test]
+fn assignments_own_link_is_no_submission() {
+    let script = scenario::source::describe(CHALLENGE).link;
+    let run = make_submission("", &record_student_run(CHALLENGE, &SOLUTION)).runs.remove(0);
+    let report = report_of(&format!("Name,Solve {script}\nAda,Solve {script},{run}"));
+    assert_eq!(report.summary, "1 of 1 reached the goal");
+    assert!(report.rows[0].details.contains("no run"), "{report:?}");
+    assert_eq!(report.rows[1].run, Some(run));
+    assert_eq!(parse_submission_list(&script), Err(ListError::NoLinks));
+}
+
+#[test]
+fn summary_doubts_the_challenge_if_no_link_counts() {
+    let link = |file: &str| make_submission("", &record_student_run(file, &[])).runs.remove(0);
+    let other = link(&CHALLENGE.replace("seed = 7", "seed = 8"));
+    assert!(report_of(&format!("Name\n{other}\n#run=AA")).summary.contains("you assigned?"));
+    let summary = report_of(&format!("{other}\n{}", link(CHALLENGE))).summary;
+    assert_eq!(summary, "0 of 2 reached the goal");
+}
+
+#[test]
 fn answers_with_several_lines_are_one_row() {
     for answer in ["\nLINK\n", "Hi,\nmine, at last, is LINK", "LINK\nLINK", "LINK\n\nThanks,\nBen"]
     {
@@ -143,6 +188,8 @@ fn new_assignment_replaces_an_earlier_file_unless_it_needs_it() {
         ("", false),
         ("<raft-playground scenario=week6.toml>", true),
         ("<raft-playground stores=3>", true),
+        ("<raft-playground goal=connected>", true),
+        ("stores=3", true),
         ("https://a.b/?scenario=other/week5.toml", true),
         ("https://a.b/?scenario=second-vote", true),
     ] {
