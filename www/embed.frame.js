@@ -4,6 +4,8 @@
 const MESSAGE_PREFIX = "raft-playground/1";
 // The stage height as a fraction of its width, and its limits in pixels.
 const [STAGE_RATIO, MIN_STAGE_HEIGHT, MAX_STAGE_HEIGHT] = [0.42, 240, 420];
+// The pixels that the map needs for each store, and for its other rows together.
+const [MAP_ROW_HEIGHT, MAP_BASE_HEIGHT] = [44, 152];
 // Minimum interval between height measurements, in milliseconds.
 const MEASURE_INTERVAL_MS = 150;
 
@@ -46,7 +48,9 @@ function neededHeight() {
   const stage = body.querySelector(".figure__stage");
   /** @type {HTMLElement} */
   const aside = body.querySelector(".figure__aside");
-  const preferred = figure.clientWidth * STAGE_RATIO;
+  const mapRows = body.querySelectorAll(".map__store").length;
+  const mapHeight = MAP_BASE_HEIGHT + mapRows * MAP_ROW_HEIGHT;
+  const preferred = Math.max(figure.clientWidth * STAGE_RATIO, mapHeight);
   const stageHeight = stage ? Math.min(Math.max(preferred, MIN_STAGE_HEIGHT), MAX_STAGE_HEIGHT) : 0;
   const asideHeight = aside?.offsetHeight ?? 0;
   const isStacked = getComputedStyle(body).flexDirection === "column";

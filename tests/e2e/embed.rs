@@ -38,6 +38,32 @@ async fn read_cluster_name(page: &Page) -> Result<String> {
 }
 
 #[tokio::test]
+async fn narrow_embed_shows_the_outdated_store_and_the_refusal() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let inner =
+            fixture.server.url("/?hooks=1&amp;embed=1&amp;scenario=stale-epoch&amp;stage=4");
+        let html = format!(
+            "<!doctype html><title>Unit 4</title><iframe src=\"{inner}\" width=\"374\" \
+             height=\"340\"></iframe>"
+        );
+        let pages = BTreeMap::from([("/course.html".to_owned(), html.into_bytes())]);
+        let outer = fixture.serve(Hosting { pages, ..Hosting::default() }).await?;
+        let page =
+            Page::new(fixture.browser(&Options::default()).await?, &outer.url("/course.html"));
+        page.session.driver.goto(page.url.as_str()).await?;
+        page.session.driver.enter_frame(0).await?;
+        for part in ["map-own-epoch", "map-client", "map-request"] {
+            until(format!("{part} is visible"), TIMEOUT, || async {
+                Ok(page.is_visible(&by(part)).await?.then_some(()))
+            })
+            .await?;
+        }
+        Ok(())
+    })
+    .await
+}
+
+#[tokio::test]
 async fn cross_origin_embed_handles_crash_shortcut() -> Result<()> {
     run_parallel(|fixture| async move {
         let outer = serve_course_page(&fixture).await?;

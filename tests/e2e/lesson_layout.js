@@ -19,6 +19,10 @@ for (const element of visible(".logs__command > *, .data__cell, .map__data")) {
   }
 }
 
+if (visible(".map").length > visible("[data-testid=map-client]").length) {
+  problems.push("the map has no row for the client");
+}
+
 // The clicks of the test would scroll to a control, so check that each one is on top already.
 for (const element of visible(".lesson :is(button, a):not(:disabled), .store, .map__grid [role=gridcell]")) {
   // A link that wraps has a box on each line.

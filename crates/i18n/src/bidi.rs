@@ -27,6 +27,21 @@ pub fn isolate(text: String) -> String {
     if needs_marks { format!("{FIRST_STRONG_ISOLATE}{text}{POP_ISOLATE}") } else { text }
 }
 
+/// Isolates each run of right-to-left words, in text that is already made of several values.
+#[must_use]
+pub fn isolate_runs(text: &str) -> String {
+    let (mut isolated, mut rest) = (String::new(), text);
+    while let Some(start) = rest.find(is_right_to_left) {
+        let (before, from_run) = rest.split_at(start);
+        let end = from_run.find(|ch| ch != ' ' && !is_right_to_left(ch));
+        let run = from_run[..end.unwrap_or(from_run.len())].trim_end();
+        isolated += before;
+        isolated += &isolate(run.to_owned());
+        rest = &from_run[run.len()..];
+    }
+    isolated + rest
+}
+
 /// Adds the marks that `part` has lost when it was cut out of a longer text.
 #[must_use]
 pub fn close_isolates(part: &str) -> String {

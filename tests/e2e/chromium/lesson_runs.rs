@@ -101,7 +101,7 @@ async fn complete_all(fixture: &Fixture, ids: &[String], window: Window) -> Resu
 
 #[tokio::test]
 async fn lessons_with_the_most_views_fit_a_phone() -> Result<()> {
-    let ids = ["client-retries", "inside-write", "region-split"].map(str::to_owned);
+    let ids = ["client-retries", "inside-write", "region-split", "scaling-out"].map(str::to_owned);
     run_parallel(|fixture| async move { complete_all(&fixture, &ids, PHONE).await }).await
 }
 

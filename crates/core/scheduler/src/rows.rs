@@ -105,7 +105,8 @@ fn decode_fields(key: SchedulerKey, bytes: &[u8]) -> Result<Vec<Field>, Stop> {
                 number_field("region_id", region.id.get()),
                 text_field("start_key", rows::escape_bytes(&region.start)),
                 text_field("end_key", rows::escape_bytes(&region.end)),
-                text_field("epoch", region.epoch.to_string()),
+                number_field("conf_ver", region.epoch.conf_ver),
+                number_field("version", region.epoch.version),
                 text_field("peers", peers.join(" ")),
                 text_field("leader", leader.unwrap_or_else(|| "none".to_owned())),
             ]

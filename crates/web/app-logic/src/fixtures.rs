@@ -116,6 +116,7 @@ pub(crate) fn frame(now: u64) -> Frame {
         client_routes: Vec::new(),
         attempts: Vec::new(),
         scheduler_records: Vec::new(),
+        unmerged: Vec::new(),
         scheduler_commands: Vec::new(),
         incidents: Vec::new(),
     }

@@ -133,7 +133,7 @@ impl RegionHistory {
         match self.removed_at.get(&(store, region.id)) {
             Some(removed) if region.epoch.conf_ver <= removed.conf_ver => {
                 let message = format!(
-                    "{} reappeared at {} after its removal at {removed}",
+                    "{} reappeared at {:?} after its removal at {removed:?}",
                     region.id, region.epoch
                 );
                 Err(region_failure(Invariant::RemovalPermanent, message))
@@ -222,7 +222,7 @@ fn check_epoch_monotonic(before: &Region, after: &Region) -> CheckResult {
     if !new.is_stale(old) {
         return Ok(());
     }
-    let message = format!("the epoch of {} decreased from {old} to {new}", after.id);
+    let message = format!("the epoch of {} decreased from {old:?} to {new:?}", after.id);
     Err(region_failure(Invariant::EpochConsistency, message))
 }
 

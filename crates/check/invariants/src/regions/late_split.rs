@@ -37,7 +37,7 @@ impl LateSplits {
         match self.destroyed.get(&(store, region.id)) {
             Some(removed_at) if removed_at.conf_ver > region.epoch.conf_ver => {
                 let message = format!(
-                    "a split created {} at {}, but it was removed at {removed_at}",
+                    "a split created {} at {:?}, but it was removed at {removed_at:?}",
                     region.id, region.epoch
                 );
                 Err(region_failure(Invariant::StaleSplit, message))

@@ -123,7 +123,7 @@ impl RequestTracker {
         let matching: Vec<&Region> = possible.iter().filter(has_version).collect();
         let TrackedRequest { region, epoch, keys, .. } = tracked;
         if matching.is_empty() {
-            let message = format!("a request for {region} at {epoch} was served by {possible:?}");
+            let message = format!("a request for {region} at {epoch:?} was served by {possible:?}");
             return Err(region_failure(Invariant::EpochChecked, message));
         }
         let holds_all = |metadata: &&Region| keys.iter().all(|key| metadata.contains(key));

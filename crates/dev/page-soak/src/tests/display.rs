@@ -199,6 +199,13 @@ fn check_map(session: &Session) -> Result<()> {
             continue;
         };
         let peers: Vec<_> = store.view().peers.into_iter().zip(store.groups()).collect();
+        let is_merged = |peer: &PeerView| {
+            let has_column = grid.columns.iter().any(|column| column.region == peer.region.id);
+            !has_column && !peer.region.peers.is_empty() && !is_split_unsaved(peer, disk)
+        };
+        let merged = peers.iter().filter(|(peer, _)| is_merged(peer)).count();
+        let shown: usize = row.cells.iter().map(|cell| cell.unmerged.len()).sum();
+        ensure!(shown == merged, "{merged} replicas have missed a merge: {row:?}");
         for cell in &row.cells {
             let role = cell.replica.as_ref().map(|replica| replica.role);
             let found = peers.iter().find(|(peer, _)| peer.region.id == cell.region);

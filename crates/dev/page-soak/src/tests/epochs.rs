@@ -130,6 +130,29 @@ fn routes_from_before_a_merge_share_a_column() {
 }
 
 #[test]
+fn store_that_missed_a_merge_shows_both_replicas() {
+    let mut session = start("election_ticks=100");
+    play(&mut session, &["put a = 1", "op(1) = done", "split m", "regions = 2", "run 1 s"]);
+    // The leader freezes the source only if it reaches every replica.
+    play(&mut session, &["merge R1 into R2 via S1", "version(R1 on S3) = 3"]);
+    play(&mut session, &["partition S1 S2 | S3", "regions = 1", "run 1 s"]);
+    let cell = |session: &Session| {
+        ENGLISH.translate(&grid(session).rows[2].cells[0].description(StoreId::new(3)))
+    };
+    let both = "R2 on S3: Follower, R1: before m, version 3, a=1, \
+        Follower, cut off, R2: m to end, version 2, pear=2";
+    assert_eq!(cell(&session), both);
+    assert_eq!(grid(&session).rows.iter().map(|row| row.replicas).collect::<Vec<_>>(), [1, 1, 2]);
+
+    play(&mut session, &["crash S3"]);
+    session.reload();
+    play(&mut session, &["run 100 ms"]);
+    assert_eq!(cell(&session), both.replace("Follower", "On disk").replace("cut off, ", ""));
+    play(&mut session, &["restart S3", "heal", "version(R2 on S3) >= 3 within 60 s", "run 1 s"]);
+    assert!(session.frame().unmerged.is_empty());
+}
+
+#[test]
 fn bug_marks_the_store_that_has_it() {
     let mut session = start("preset=tinykv&election_ticks=1000");
     play(&mut session, &["inject conf_change_reapplied into S2", "remove S3 via S1"]);
@@ -138,7 +161,7 @@ fn bug_marks_the_store_that_has_it() {
     let grid = grid(&session);
     let epoch = |row: usize| grid.rows[row].cells[0].replica.clone()?.epoch;
     assert_eq!([epoch(0), epoch(1)], [None, Some("conf_ver 3".to_owned())]);
-    assert_eq!(grid.columns[0].epoch, "version 1 · conf_ver 2");
+    assert_eq!(grid.columns[0].conf_ver, Some(2));
 }
 
 #[test]

@@ -4,6 +4,8 @@ use app_logic::features::{
     caption::Caption,
     logs::{LogEntry, LogsView},
 };
+use frames::action::Action;
+use types::store::Command;
 
 use super::{
     scripted::{play, start},
@@ -46,6 +48,17 @@ fn leader_without_a_no_op_explains_the_unapplied_write() {
     assert!(caption(&session).contains(reason), "{}", caption(&session));
     play(&mut session, &["get pear", "get(pear) = 2"]);
     assert!(!caption(&session).contains(reason));
+}
+
+#[test]
+fn empty_value_is_visible_in_the_caption() -> anyhow::Result<()> {
+    let mut session = start("");
+    session.act(Action::Submit { command: Command::put("e", ""), via: None })?;
+    session.run_ms(500)?;
+    assert!(caption(&session).starts_with("e = \"\" is committed"), "{}", caption(&session));
+    play(&mut session, &["get e", "run 500 ms"]);
+    assert!(caption(&session).contains("read e = \"\""), "{}", caption(&session));
+    Ok(())
 }
 
 #[test]

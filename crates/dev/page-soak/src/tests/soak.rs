@@ -277,6 +277,13 @@ fn snapshot_of_new_replica_is_not_a_compaction() {
     assert!(failures.is_empty(), "{}", failures[0].what);
 }
 
+/// With this seed, a write times out and commits later.
+#[test]
+fn write_that_timed_out_is_not_called_not_written() {
+    let failures = run(94).failures;
+    assert!(failures.is_empty(), "{}", failures[0].what);
+}
+
 mod nightly {
     use super::*;
 

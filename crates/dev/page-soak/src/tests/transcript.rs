@@ -108,10 +108,11 @@ fn map(page: &Page) -> Vec<String> {
         return Vec::new();
     };
     let grid = RegionGrid::new(frame, CellDetail::Keys);
-    let headers = grid
-        .columns
-        .iter()
-        .map(|column| format!("{}, {}", ENGLISH.translate(&column.range), column.epoch));
+    let headers = grid.columns.iter().map(|column| {
+        let (range, version) = (ENGLISH.translate(&column.range), column.version.unwrap_or(0));
+        let conf_ver = column.conf_ver.map(|number| format!(" · conf_ver {number}"));
+        format!("{range}, version {version}{}", conf_ver.unwrap_or_default())
+    });
     let mut lines = vec![headers.collect::<Vec<_>>().join(" | "), records("client", &grid.client)];
     lines.extend(ClientRequest::new(page).map(|request| {
         format!("{}: {}", request.command, join(request.refusal.iter().chain([&request.status])))

@@ -54,6 +54,7 @@ impl Conductor {
             region_events: self.projection.region_events(region.id),
             region,
             scheduler_records: self.projection.scheduler_records(&regions),
+            unmerged: self.projection.unmerged_replicas(regions.len()),
             outages: regions.iter().filter_map(|shown| self.find_outage(shown.region.id)).collect(),
             regions,
             scheduler: self.scheduler_status(),

@@ -125,6 +125,9 @@ pub struct Frame {
     pub attempts: Vec<Attempt>,
     /// The running scheduler's records in key order, or none while they agree with `regions`.
     pub scheduler_records: Vec<Region>,
+    /// The replicas of regions that were merged into others, on the stores that have not applied
+    /// the merge. They are in key order, and each has its `own_region`.
+    pub unmerged: Vec<ReplicaFrame>,
     /// The scheduler's most recent commands, oldest first.
     pub scheduler_commands: Vec<SchedulerCommand>,
     /// The destructive actions and failed checks since the cluster was created, oldest first.

@@ -12,6 +12,7 @@ use types::{
 use super::{
     Condition, ConditionTracker,
     contents::describe_log,
+    outdated::describe_refusals,
     predicate::{
         Predicate, find_region, find_store, has_persisted_entry, is_down, is_held, is_running,
         latest_read, latest_write, leaders, match_index, operation_outcome, peers,
@@ -91,6 +92,7 @@ fn actual(predicate: &Predicate, text: &str, frame: &Frame) -> Option<String> {
         Predicate::Regions(_) => equals(&frame.regions.len()),
         Predicate::Version(owner, _) => equals(&owner.epoch(frame)?.version),
         Predicate::ConfVer(owner, _) => equals(&owner.epoch(frame)?.conf_ver),
+        Predicate::Refused(_) => describe_refusals(frame)?,
         Predicate::Held(_) => equals(&frame.messages.iter().filter(|one| is_held(one)).count()),
         Predicate::Violated(_) => format!("violated({})", frame.checks.broken?.invariant.label()),
         // These are either true or false.

@@ -8,6 +8,7 @@ use types::{
     store::{RegionEpoch, ReplyError},
 };
 
+use super::describe_operation;
 use crate::parse::{
     Comparison, ParseError, parse_any_of, parse_region, parse_store, split_comparison,
 };
@@ -96,4 +97,18 @@ impl Refusal {
         (self.stores.is_empty() || self.stores.contains(&attempt.store))
             && attempt.refusal().is_some_and(is_expected)
     }
+}
+
+/// Conditions on the refusals of the latest operation, or on its state if it had none.
+pub(super) fn describe_refusals(frame: &Frame) -> Option<String> {
+    let latest = frame.operations.last()?;
+    let mut refusals = Vec::new();
+    for attempt in frame.attempts_of(latest.id) {
+        if let Some(error) = attempt.refusal() {
+            refusals.push(format!("refused({}) = {}", attempt.store, <&str>::from(error)));
+        }
+    }
+    refusals.sort();
+    refusals.dedup();
+    if refusals.is_empty() { describe_operation(latest) } else { Some(refusals.join("; ")) }
 }

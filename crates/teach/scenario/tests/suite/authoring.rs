@@ -63,6 +63,21 @@ fn waits_for_conditions_count_toward_the_limit() {
 }
 
 #[test]
+fn failed_wait_for_a_refusal_reports_the_reply() {
+    for (store, expected) in [("S2", "refused(S2) = NotLeader"), ("S1", "op(v) = done")] {
+        let scenario = read(&format!(
+            "before = ['campaign S1', 'leads(S1)', 'put k = v via {store}',
+            'refused = EpochNotMatch within 300 ms']"
+        ));
+        let run = run_until_failure(&scenario, RULE_REGISTRIES, |_| ()).expect("it runs");
+        let StopReason::Timeout { parts, .. } = run.stop.expect("it stops").reason else {
+            panic!("it does not time out");
+        };
+        assert_eq!(parts[0].actual.as_deref(), Some(expected));
+    }
+}
+
+#[test]
 fn actual_values_are_conditions_that_hold() {
     let setup = "settings = { stores = 3, election_ticks = 1000 }
         before = ['campaign S1', 'leads(S1)', 'put k = v', 'op(v) = done', 'get k', 'get(k) = v',

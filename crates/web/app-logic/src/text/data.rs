@@ -2,7 +2,7 @@
 
 use types::data::{DataSummary, Excerpt, PairExcerpt};
 
-use super::format::{column_family_prefix, display_bytes, truncate};
+use super::format::{column_family_prefix, display_bytes, display_value, truncate};
 
 /// Keys and values in a list of pairs are truncated to this many characters.
 const MAX_PART_CHARS: usize = 8;
@@ -12,7 +12,7 @@ const MAX_PART_CHARS: usize = 8;
 pub fn display_excerpt(excerpt: &Excerpt) -> String {
     let start = &excerpt.start[..];
     if excerpt.is_complete() {
-        return if start.is_empty() { "\"\"".to_owned() } else { display_bytes(start) };
+        return display_value(start);
     }
     // Half of a character would look like binary data.
     let end = match str::from_utf8(start) {

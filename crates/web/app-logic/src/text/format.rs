@@ -119,6 +119,12 @@ pub fn truncated_bounds(region: &Region) -> (String, String) {
     (truncate(&start, 16), truncate(&end, 16))
 }
 
+/// Like [`display_bytes`], but an empty value is visible.
+#[must_use]
+pub fn display_value(value: &[u8]) -> String {
+    if value.is_empty() { "\"\"".to_owned() } else { display_bytes(value) }
+}
+
 /// Both parts of an epoch, under their names in TinyKV.
 #[must_use]
 pub fn format_epoch(epoch: RegionEpoch) -> String {

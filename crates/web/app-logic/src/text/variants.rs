@@ -22,7 +22,8 @@ use types::{
 use crate::text::{
     Arg, Message, admin,
     format::{
-        DirectedLink, column_family_prefix, display_bounds, display_bytes, display_key, join_stores,
+        DirectedLink, column_family_prefix, display_bounds, display_bytes, display_key,
+        display_value, join_stores,
     },
     injected_bugs, settings,
 };
@@ -559,7 +560,7 @@ fn describe_message_action(action: MessageAction, id: OutputId) -> Message {
 pub fn command_text(command: &Command) -> String {
     match command {
         Command::Put { cf, key, value } => {
-            format!("put {} = {}", display_key(*cf, key), display_bytes(value))
+            format!("put {} = {}", display_key(*cf, key), display_value(value))
         }
         Command::Get { cf, key } => format!("get {}", display_key(*cf, key)),
         Command::Delete { cf, key } => format!("delete {}", display_key(*cf, key)),
@@ -571,11 +572,11 @@ pub fn command_text(command: &Command) -> String {
             format!("{}-{}", consistency.name(), command_text(&command.plain()))
         }
         Command::Append { key, value } => {
-            format!("append {} += {}", display_bytes(key), display_bytes(value))
+            format!("append {} += {}", display_bytes(key), display_value(value))
         }
         Command::CompareAndSet { key, expected, new } => {
-            let expected = expected.as_ref().map_or("∅".to_owned(), |value| display_bytes(value));
-            format!("compare-and-set {} = {expected} → {}", display_bytes(key), display_bytes(new))
+            let expected = expected.as_ref().map_or("∅".to_owned(), |value| display_value(value));
+            format!("compare-and-set {} = {expected} → {}", display_bytes(key), display_value(new))
         }
         Command::Batch { changes } => {
             let changes: Vec<String> = changes.iter().map(format_change).collect();
@@ -587,7 +588,7 @@ pub fn command_text(command: &Command) -> String {
 fn format_change(Change { cf, key, value }: &Change) -> String {
     let key = display_key(*cf, key);
     match value {
-        Some(value) => format!("{key} = {}", display_bytes(value)),
+        Some(value) => format!("{key} = {}", display_value(value)),
         None => format!("{key} = ∅"),
     }
 }

@@ -11,7 +11,7 @@ use types::{
     data::{DataKey, MAX_SUMMARY_PAIRS},
     id::{RegionId, StoreId},
     raft::{LogIndex, MessageKind, Role},
-    store::Region,
+    store::{Region, RegionEpoch},
 };
 
 use super::{Projection, ReplicaData, StoreData};
@@ -24,9 +24,26 @@ impl Projection {
         region: RegionId,
         region_count: usize,
     ) -> Vec<ReplicaFrame> {
-        let pairs = if region_count <= MAX_REGIONS_WITH_PAIRS { MAX_SUMMARY_PAIRS } else { 0 };
+        let pairs = listed_pairs(region_count);
         let stores = self.data.stores.iter();
         stores.filter_map(|(store, data)| self.replica_frame(region, *store, data, pairs)).collect()
+    }
+
+    /// See [`frames::Frame::unmerged`].
+    pub(crate) fn unmerged_replicas(&self, region_count: usize) -> Vec<ReplicaFrame> {
+        let pairs = listed_pairs(region_count);
+        let mut replicas = Vec::new();
+        for (store, data) in &self.data.stores {
+            // After a reload, only a disk may know a region that was merged.
+            let is_merged = |id: &&RegionId| self.regions.get(id).is_none_or(|old| old.is_replaced);
+            let merged = data.replicas.keys().filter(is_merged);
+            replicas
+                .extend(merged.filter_map(|id| self.own_replica(*id, *store, data, pairs, None)));
+        }
+        let start = |replica: &ReplicaFrame| Some(replica.own_region.as_ref()?.start.clone());
+        replicas.retain(|replica| replica.own_region.is_some());
+        replicas.sort_by_key(start);
+        replicas
     }
 
     fn replica_frame(
@@ -47,8 +64,20 @@ impl Projection {
                 own_region: Some(Box::new(parent_region.clone())),
             });
         }
+        self.own_replica(region, store, store_data, pairs, Some(newest.epoch))
+    }
+
+    /// The store's peer of `region`, with its own copy of the region unless that is at `newest`.
+    fn own_replica(
+        &self,
+        region: RegionId,
+        store: StoreId,
+        store_data: &StoreData,
+        pairs: usize,
+        newest: Option<RegionEpoch>,
+    ) -> Option<ReplicaFrame> {
         let if_different = |own: &Region| {
-            (own.epoch != newest.epoch && !own.peers.is_empty()).then(|| Box::new(own.clone()))
+            (Some(own.epoch) != newest && !own.peers.is_empty()).then(|| Box::new(own.clone()))
         };
         let data = Some(store_data.replicas.get(&region)?.keys.summary(pairs));
         if !store_data.is_running {
@@ -177,6 +206,10 @@ impl Projection {
         };
         self.data.snapshots.values().filter(is_active).cloned().collect()
     }
+}
+
+const fn listed_pairs(region_count: usize) -> usize {
+    if region_count <= MAX_REGIONS_WITH_PAIRS { MAX_SUMMARY_PAIRS } else { 0 }
 }
 
 /// A table without rows, whose keys are the region's first ones, or else those that end with the

@@ -10,7 +10,7 @@ use types::{
 use super::{Caption, store_message};
 use crate::text::{
     Message,
-    format::{display_bytes, display_key, elide_middle},
+    format::{display_key, display_value, elide_middle},
     variants::describe_reply_error,
 };
 
@@ -42,7 +42,7 @@ pub(super) fn describe_read(frame: &Frame, operation: &OperationFrame) -> Captio
                 }
                 CommandResult::Get { value: Some(value) } => message!(
                     about(key!("caption-read")),
-                    value = elide_middle(&display_bytes(value), MAX_TEXT_CHARS)
+                    value = elide_middle(&display_value(value), MAX_TEXT_CHARS)
                 ),
                 _ => about(key!("caption-read-nothing")),
             };

@@ -10,7 +10,7 @@ use types::{
     verdict::{HistoryOp, HistoryVerdict, Invariant, TraceEvent, Violation},
 };
 
-use crate::text::{Arg, Message, facts, format::display_bytes, variants};
+use crate::text::{Arg, Message, facts, format::display_value, variants};
 
 /// The locale key of an invariant's name. The Fluent attribute `rule` of that key defines the
 /// invariant.
@@ -134,7 +134,7 @@ pub fn format_operation(placed: &HistoryOp) -> String {
 fn format_command_result(result: &types::store::CommandResult) -> String {
     use types::store::CommandResult as Result;
     let value = |value: &Option<bytes::Bytes>| match value {
-        Some(value) => display_bytes(value),
+        Some(value) => display_value(value),
         None => "∅".to_owned(),
     };
     match result {

@@ -14,7 +14,7 @@ use crate::{
     features::client::situations::{operation_cost, operation_detail, waits_for_play},
     text::{
         Arg, Message,
-        format::{display_bytes, format_seconds, truncate},
+        format::{display_bytes, display_value, format_seconds, truncate},
         refusal::{describe_attempt, summarize_refusal},
         variants,
     },
@@ -131,13 +131,13 @@ fn describe_result(
             (Outcome::Succeeded, message!("operation-swapped").into())
         }
         CommandResult::CompareAndSet { found, .. } => {
-            let value = found.as_ref().map_or(nothing, |value| display_bytes(value).into());
+            let value = found.as_ref().map_or(nothing, |value| display_value(value).into());
             (Outcome::Failed, message!("operation-not-swapped", value).into())
         }
         CommandResult::Get { value: Some(value) } if value.is_empty() => {
             (Outcome::Succeeded, message!("operation-empty-value").into())
         }
-        CommandResult::Get { value: Some(value) } => (Outcome::Value, display_bytes(value).into()),
+        CommandResult::Get { value: Some(value) } => (Outcome::Value, display_value(value).into()),
         CommandResult::Scan { pairs } if !pairs.is_empty() => {
             (Outcome::Value, format_pairs(pairs).into())
         }
@@ -163,7 +163,7 @@ fn describe_commit(frame: &Frame, operation: &OperationFrame) -> Message {
 fn format_pairs(pairs: &[(Bytes, Bytes)]) -> String {
     let pairs: Vec<String> = pairs
         .iter()
-        .map(|(key, value)| format!("{} = {}", display_bytes(key), display_bytes(value)))
+        .map(|(key, value)| format!("{} = {}", display_bytes(key), display_value(value)))
         .collect();
     truncate(&pairs.join(", "), MAX_SCAN_CHARS)
 }

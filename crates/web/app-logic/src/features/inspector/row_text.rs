@@ -1,5 +1,6 @@
 //! Describes the rows of a disk.
 
+use i18n::bidi::isolate_runs;
 use types::{
     disk::{Field as RowField, FieldValue, Row, RowKey},
     view::RowView,
@@ -67,6 +68,18 @@ pub(super) fn format_value(field: &RowField) -> String {
     match &field.value {
         FieldValue::Number(number) => number.to_string(),
         FieldValue::Text(text) if text.is_empty() => "\"\"".to_owned(),
-        FieldValue::Text(text) => text.clone(),
+        FieldValue::Text(text) => isolate_runs(text),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn right_to_left_key_is_isolated_from_its_value() {
+        let value = FieldValue::Text("put מפתח שני = 123; put עוד".to_owned());
+        let expected = "put \u{2068}מפתח שני\u{2069} = 123; put \u{2068}עוד\u{2069}";
+        assert_eq!(format_value(&RowField { name: "entries".into(), value }), expected);
     }
 }

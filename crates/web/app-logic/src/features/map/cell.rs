@@ -7,6 +7,7 @@ use types::{
     id::{RegionId, StoreId},
     raft::Role,
     scheduler::OperatorRequest,
+    store::Region,
 };
 
 use super::{CellDetail, MapColumn};
@@ -30,6 +31,8 @@ pub struct MapCell {
     pub has_quorum: bool,
     /// `None` if the store has no replica, and is no member.
     pub replica: Option<MapReplica>,
+    /// The store's replicas of regions that were merged into this one, if it has missed that.
+    pub unmerged: Vec<MapReplica>,
     pub transfer: Option<Transfer>,
 }
 
@@ -118,17 +121,15 @@ impl MapCell {
             Some(_) if is_asked_to_leave(frame, column.region, store) => Some(CellNote::Leaving),
             Some(Standing::Voter | Standing::Learner) => None,
         };
-        let data = match (found.and_then(|replica| replica.data.as_ref()), detail) {
-            (Some(data), CellDetail::Keys) => Some(data.clone()),
-            (Some(data), CellDetail::Count) => Some(DataSummary { first: Vec::new(), ..*data }),
-            _ => None,
-        };
-        let own = found.and_then(|replica| replica.own_region.as_deref());
-        let range = own
+        let data = found.and_then(|replica| visible_data(replica, detail));
+        let range = found
+            .and_then(|replica| replica.own_region.as_deref())
             .filter(|own| (&own.start, &own.end) != (&entry.region.start, &entry.region.end))
-            .map(|own| {
-                message!("map-range", name = own.id.to_string(), range = describe_range(own))
-            });
+            .map(describe_own_range);
+        let unmerged = (frame.unmerged.iter())
+            .filter(|replica| replica.store == store)
+            .filter_map(|replica| MapReplica::unmerged(replica, &entries[..columns.len()], detail))
+            .collect();
         // Among a hundred regions, some replica is always a membership change behind.
         let epoch = found
             .filter(|_| detail > CellDetail::Bar || range.is_some())
@@ -141,23 +142,29 @@ impl MapCell {
             is_shown: columns.iter().any(|column| column.is_shown),
             has_quorum: column.status != RegionStatus::NoQuorum,
             replica: role.map(|role| MapReplica { role, note, epoch, range, data }),
+            unmerged,
             transfer: columns.iter().find_map(|column| Transfer::at(frame, column.region, store)),
         }
+    }
+
+    /// The replicas in the cell, with that of its own region last.
+    pub fn replicas(&self) -> impl Iterator<Item = &MapReplica> {
+        self.unmerged.iter().chain(&self.replica)
     }
 
     /// Everything that the cell shows, in words.
     #[must_use]
     pub fn description(&self, store: StoreId) -> Message {
         let mut parts: Vec<Arg> = Vec::new();
-        match &self.replica {
-            Some(replica) => {
-                parts.push(replica.role.name().into());
-                parts.extend(replica.note.map(|note| note.name().into()));
-                parts.extend(replica.range.clone().map(Arg::from));
-                parts.extend(replica.epoch.clone().map(Arg::from));
-                parts.extend(replica.data.as_ref().map(describe_contents));
-            }
-            None => parts.push(message!("role-none").into()),
+        for replica in self.replicas() {
+            parts.push(replica.role.name().into());
+            parts.extend(replica.note.map(|note| note.name().into()));
+            parts.extend(replica.range.clone().map(Arg::from));
+            parts.extend(replica.epoch.clone().map(Arg::from));
+            parts.extend(replica.data.as_ref().map(describe_contents));
+        }
+        if parts.is_empty() {
+            parts.push(message!("role-none").into());
         }
         if let Some(Transfer::Receiving { from, contents, .. }) = &self.transfer {
             let snapshot = message!(
@@ -173,6 +180,37 @@ impl MapCell {
             store = store.to_string(),
             details = Arg::join(key!("map-list"), parts)
         )
+    }
+}
+
+impl MapReplica {
+    /// Returns `None` unless the replica's range starts in one of `entries`.
+    fn unmerged(
+        replica: &ReplicaFrame,
+        entries: &[RegionFrame],
+        detail: CellDetail,
+    ) -> Option<Self> {
+        let own = replica.own_region.as_deref()?;
+        entries.iter().any(|entry| entry.region.contains(&own.start)).then(|| Self {
+            role: ReplicaRole::of(replica),
+            note: None,
+            epoch: Some(format!("version {}", own.epoch.version)),
+            range: Some(describe_own_range(own)),
+            data: visible_data(replica, detail),
+        })
+    }
+}
+
+fn describe_own_range(own: &Region) -> Message {
+    message!("map-range", name = own.id.to_string(), range = describe_range(own))
+}
+
+fn visible_data(replica: &ReplicaFrame, detail: CellDetail) -> Option<DataSummary> {
+    let data = replica.data.as_ref()?;
+    match detail {
+        CellDetail::Keys => Some(data.clone()),
+        CellDetail::Count => Some(DataSummary { first: Vec::new(), ..*data }),
+        CellDetail::Icon | CellDetail::Bar => None,
     }
 }
 

@@ -10,7 +10,7 @@ use super::{CellDetail, MapCell, RecordCell, ReplicaRole};
 use crate::{
     cluster::{epoch::region_epoch, is_alive},
     features::regions::{RegionStatus, describe_range, region_color},
-    text::{Message, format::format_epoch},
+    text::Message,
 };
 
 #[derive(Debug, Clone, PartialEq, Default)]
@@ -29,8 +29,10 @@ pub struct RegionGrid {
 pub struct MapColumn {
     pub region: RegionId,
     pub range: Message,
-    /// The `version`, and the `conf_ver` if some party has another one.
-    pub epoch: String,
+    /// `None` if the header has no room for it.
+    pub version: Option<u64>,
+    /// Only set if some party has another one.
+    pub conf_ver: Option<u64>,
     pub status: RegionStatus,
     pub color: usize,
     pub detail: CellDetail,
@@ -92,14 +94,14 @@ impl MapColumn {
     fn new(frame: &Frame, entry: &RegionFrame, detail: CellDetail) -> Self {
         let region = entry.region.id;
         let is_shown = region == frame.region.id;
+        let epoch = (is_shown || detail == CellDetail::Keys).then(|| region_epoch(entry));
         Self {
             region,
             range: describe_range(&entry.region),
-            epoch: if is_shown || detail == CellDetail::Keys {
-                column_epoch(frame, entry)
-            } else {
-                String::new()
-            },
+            version: epoch.map(|epoch| epoch.version),
+            conf_ver: epoch
+                .map(|epoch| epoch.conf_ver)
+                .filter(|own| is_disputed(frame, entry, *own)),
             status: RegionStatus::of(frame, entry),
             color: region_color(frame, region),
             detail: if is_shown { CellDetail::Keys } else { detail },
@@ -108,20 +110,11 @@ impl MapColumn {
     }
 }
 
-fn column_epoch(frame: &Frame, entry: &RegionFrame) -> String {
-    let epoch = region_epoch(entry);
+/// Whether a replica or the scheduler has another `conf_ver` for the region.
+fn is_disputed(frame: &Frame, entry: &RegionFrame, conf_ver: u64) -> bool {
     let recorded = frame.scheduler_records.iter().filter(|record| record.id == entry.region.id);
-    let epochs: Vec<_> = entry
-        .replicas
-        .iter()
-        .filter_map(|replica| entry.epoch_of(replica))
-        .chain(recorded.map(|record| record.epoch))
-        .collect();
-    if epochs.iter().all(|other| other.conf_ver == epoch.conf_ver) {
-        format!("version {}", epoch.version)
-    } else {
-        format_epoch(epoch)
-    }
+    let applied = entry.replicas.iter().filter_map(|replica| entry.epoch_of(replica));
+    applied.chain(recorded.map(|record| record.epoch)).any(|other| other.conf_ver != conf_ver)
 }
 
 impl MapRow {
@@ -134,10 +127,11 @@ impl MapRow {
             next += cell.span;
             cells.push(cell);
         }
+        let current = frame.regions.iter().filter_map(|entry| entry.created_replica_on(id));
         Self {
             store: id,
             status: store.status.clone(),
-            replicas: frame.regions.iter().filter_map(|entry| entry.created_replica_on(id)).count(),
+            replicas: current.count() + cells.iter().map(|cell| cell.unmerged.len()).sum::<usize>(),
             side: frame.cut.iter().position(|side| side.contains(&id)),
             has_blocked_links: frame.blocked.iter().any(|(from, _)| *from == id),
             cells,

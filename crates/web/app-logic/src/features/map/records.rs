@@ -2,7 +2,10 @@
 
 use frames::{Frame, RegionFrame};
 use i18n::{key, message};
-use types::store::{Region, RegionEpoch};
+use types::{
+    id::StoreId,
+    store::{Region, RegionEpoch},
+};
 
 use super::{CellDetail, MapColumn};
 use crate::{
@@ -27,20 +30,20 @@ pub struct RecordCell {
 
 struct Record<'a> {
     region: &'a Region,
-    name: Arg,
-    /// Whether the party relies on `conf_ver`. A store ignores that of a client's request.
-    has_conf_ver: bool,
+    party: Party,
+}
+
+#[derive(Clone, Copy, PartialEq)]
+enum Party {
+    Client { leader: Option<StoreId> },
+    Scheduler,
 }
 
 impl RecordCell {
     pub(super) fn of_client(frame: &Frame, columns: &[MapColumn]) -> Vec<Self> {
-        let records = frame.client_routes.iter().map(|route| {
-            let region = route.region.id.to_string();
-            let name = match route.leader {
-                Some(store) => message!("map-route", region, store = store.to_string()),
-                None => message!("map-route-no-leader", region),
-            };
-            Record { region: &route.region, name: name.into(), has_conf_ver: false }
+        let records = (frame.client_routes.iter()).map(|route| Record {
+            region: &route.region,
+            party: Party::Client { leader: route.leader },
         });
         lay_out(&records.collect::<Vec<_>>(), &frame.regions, columns)
     }
@@ -50,7 +53,7 @@ impl RecordCell {
         let records: Vec<_> = frame
             .scheduler_records
             .iter()
-            .map(|region| Record { region, name: region.id.to_string().into(), has_conf_ver: true })
+            .map(|region| Record { region, party: Party::Scheduler })
             .collect();
         if records.is_empty() {
             return Vec::new();
@@ -58,6 +61,19 @@ impl RecordCell {
         let cells = lay_out(&records, &frame.regions, columns);
         let differs = cells.iter().any(|cell| cell.epoch.is_some() || cell.color.is_none());
         if differs { cells } else { Vec::new() }
+    }
+
+    /// One cell for a run of `columns` that are mere bars, and whose records agree.
+    fn agreeing(columns: &[MapColumn]) -> Self {
+        let text = Arg::from(message!("map-regions-current", count = columns.len()));
+        Self {
+            span: columns.len(),
+            color: Some(columns[0].color),
+            has_words: false,
+            description: text.clone(),
+            text,
+            epoch: None,
+        }
     }
 
     /// `entry` is the region of the first of `columns`.
@@ -71,7 +87,7 @@ impl RecordCell {
             color: (!records.is_empty()).then_some(columns[0].color),
             has_words: CellDetail::across(columns) == CellDetail::Keys,
             text: list(&|record| record.text(&entry.region)),
-            epoch: records.iter().find_map(|record| record.differing_epoch(entry)),
+            epoch: records.iter().find_map(|record| record.differing_epoch(entry, &columns[0])),
             description: list(&|record| {
                 let version = record.region.epoch.version;
                 message!("map-record", record = record.with_range(), version).into()
@@ -81,21 +97,35 @@ impl RecordCell {
 }
 
 impl Record<'_> {
+    fn name(&self) -> Arg {
+        let region = self.region.id.to_string();
+        match self.party {
+            Party::Client { leader: Some(store) } => {
+                message!("map-route", region, store = store.to_string()).into()
+            }
+            Party::Client { leader: None } => message!("map-route-no-leader", region).into(),
+            Party::Scheduler => region.into(),
+        }
+    }
+
     fn text(&self, column: &Region) -> Arg {
         if (&self.region.start, &self.region.end) == (&column.start, &column.end) {
-            self.name.clone()
+            self.name()
         } else {
             self.with_range().into()
         }
     }
 
     fn with_range(&self) -> Message {
-        message!("map-range", name = self.name.clone(), range = describe_range(self.region))
+        message!("map-range", name = self.name(), range = describe_range(self.region))
     }
 
-    fn differing_epoch(&self, entry: &RegionFrame) -> Option<String> {
+    /// A store ignores the `conf_ver` of a client's request. And among a hundred regions, the
+    /// scheduler is always a membership change behind in some.
+    fn differing_epoch(&self, entry: &RegionFrame, column: &MapColumn) -> Option<String> {
         let (own, newest) = (self.region.epoch, region_epoch(entry));
-        let conf_ver = if self.has_conf_ver { newest.conf_ver } else { own.conf_ver };
+        let has_conf_ver = self.party == Party::Scheduler && column.detail > CellDetail::Bar;
+        let conf_ver = if has_conf_ver { newest.conf_ver } else { own.conf_ver };
         format_epoch_difference(own, RegionEpoch { conf_ver, ..newest })
     }
 }
@@ -108,6 +138,18 @@ fn lay_out(
 ) -> Vec<RecordCell> {
     let (mut cells, mut first) = (Vec::new(), 0);
     while first < entries.len() {
+        let agreeing = (records.iter().zip(&entries[first..]).zip(&columns[first..]))
+            .take_while(|((record, entry), column)| {
+                column.detail == CellDetail::Bar
+                    && record.region.id == column.region
+                    && record.region.epoch.version == entry.region.epoch.version
+            })
+            .count();
+        if agreeing > 1 {
+            cells.push(RecordCell::agreeing(&columns[first..first + agreeing]));
+            (records, first) = (&records[agreeing..], first + agreeing);
+            continue;
+        }
         let (mut count, mut end) = (0, first);
         loop {
             let column = &entries[end].region;

@@ -115,6 +115,25 @@ fn write_does_not_change_small_cells() {
 }
 
 #[test]
+fn records_of_a_hundred_regions_take_a_few_cells() {
+    let mut frame = frame_with_regions(&[&[1, 2, 3][..]; 100]);
+    let key =
+        |nth: usize| if nth.is_multiple_of(100) { String::new() } else { format!("k{nth:02}") };
+    for (nth, entry) in frame.regions.iter_mut().enumerate() {
+        (entry.region.start, entry.region.end) = (key(nth).into(), key(nth + 1).into());
+    }
+    frame.scheduler_records = frame.regions.iter().map(|entry| entry.region.clone()).collect();
+    let spans = |frame: &Frame| {
+        let cells = RegionGrid::new(frame, CellDetail::Bar).scheduler.expect("it runs");
+        cells.iter().map(|cell| cell.span).collect::<Vec<_>>()
+    };
+    frame.regions[50].region.epoch.conf_ver += 1;
+    assert_eq!(spans(&frame), [0; 0], "balancing alone shows no row");
+    frame.regions[50].region.epoch.version += 1;
+    assert_eq!(spans(&frame), [1, 49, 1, 49]);
+}
+
+#[test]
 fn cells_show_each_stores_own_state() {
     let mut frame = two_regions();
     frame.regions[0].replicas[1].role = None;

@@ -13,7 +13,7 @@ use types::{
 use crate::{
     Page,
     cluster::is_alive,
-    text::{Message, format::display_bytes, refusal::summarize_refusal, variants},
+    text::{Message, format::display_value, refusal::summarize_refusal, variants},
 };
 
 #[derive(Debug, Clone, Copy, PartialEq, Eq)]
@@ -133,7 +133,7 @@ fn describe_operation(operation: &OperationFrame) -> (Message, Severity) {
         (OperationState::Open, None) => (message!("operation-looks-for-leader"), Severity::Normal),
         (OperationState::Done { result, .. }, _) => match result {
             CommandResult::Get { value: Some(value) } => {
-                (message!("client-read", value = display_bytes(value)), Severity::Normal)
+                (message!("client-read", value = display_value(value)), Severity::Normal)
             }
             CommandResult::Get { value: None } => {
                 (message!("operation-nothing-there"), Severity::Normal)

@@ -6,6 +6,7 @@ use std::collections::BTreeMap;
 use types::id::StoreId;
 
 use super::{
+    actors::Actor,
     geometry::{FreeSpace, Point, Rect, Segment, segments},
     layout::{Layout, Place},
     scene::{Group, LinkScene},
@@ -171,6 +172,8 @@ enum Fit {
     /// Beside that store, and on its side of the cut.
     NextToMember,
     ClearOfMessages,
+    /// Also off the lines on which the client reaches the group.
+    ClearOfClient,
 }
 
 /// Places the label with the best [`Fit`] for which there is room.
@@ -189,7 +192,10 @@ fn place_group_label(
         None => 196.0,
     };
     let sizes = [(width, LINE_HEIGHT), (VERDICT_WIDTH, LINE_HEIGHT)];
-    [Fit::ClearOfMessages, Fit::NextToMember, Fit::NearestToMember].into_iter().find_map(|wanted| {
+    let fits = [Fit::ClearOfClient, Fit::ClearOfMessages, Fit::NextToMember, Fit::NearestToMember];
+    fits.into_iter().find_map(|wanted| {
+        // The client's line is not always there, so it is no reason to shorten the label.
+        let sizes = if wanted == Fit::ClearOfClient { [sizes[0]; 2] } else { sizes };
         let is_acceptable = |rect| group_label_fit(layout, group, cuts, rect) >= wanted;
         place_label(space, outside, sizes, GROUP_LABEL_REACH, is_acceptable)
     })
@@ -204,14 +210,17 @@ fn group_label_fit(layout: &Layout, group: &Group, cuts: &[Vec<Point>], rect: Re
     let gap = rect.closest_to(member.center).distance(member.center);
     let way = Segment { from: member.center, to: rect.center() };
     let with_margin = rect.grown(MESSAGE_MARGIN);
+    let mut to_client = group.stores.iter().filter_map(|id| layout.actor_link(Actor::Client, *id));
     if is_cut(rect, cuts) {
         Fit::Misleading
     } else if gap >= 1.5 * layout.store_radius + LINE_HEIGHT || changes_side(way, cuts) {
         Fit::NearestToMember
     } else if links_of(layout, &group.stores).any(|link| with_margin.is_crossed_by(link)) {
         Fit::NextToMember
-    } else {
+    } else if to_client.any(|link| rect.grown(4.0).is_crossed_by(link)) {
         Fit::ClearOfMessages
+    } else {
+        Fit::ClearOfClient
     }
 }
 
@@ -326,6 +335,23 @@ mod tests {
         boxes.extend(layout.places.iter().filter_map(|place| place.label));
         boxes.extend(slots.map(|slot| slot.rect).chain(annotations.menu_button));
         boxes
+    }
+
+    #[test]
+    fn label_of_a_side_leaves_the_line_to_the_client_visible() {
+        let stores = ids(3);
+        let layout = Layout::new(770.0, 400.0, &stores);
+        let mut groups = partition(&stores, 1);
+        groups[0].quorum.voters.total = 3;
+        let subjects = Subjects {
+            groups,
+            selected: Some(stores[0]),
+            counters: stores[..2].to_vec(),
+            ..Subjects::default()
+        };
+        let label = Annotations::new(&layout, &subjects).group_labels[0].expect("it has room");
+        let line = layout.actor_link(Actor::Client, stores[0]).expect("the store has a place");
+        assert!(!label.rect.is_crossed_by(line) && !label.is_short, "{label:?}");
     }
 
     #[test]

@@ -33,7 +33,7 @@ pub(super) fn ReplicaCell(props: &ReplicaCellProps) -> Html {
         "map__cell",
         region_class(cell.color),
         cell.is_shown.then_some("map__cell--shown"),
-        replica.is_some_and(|replica| replica.epoch.is_some()).then_some("map__cell--differs"),
+        cell.replicas().any(|replica| replica.epoch.is_some()).then_some("map__cell--differs"),
         (!cell.has_quorum).then_some("map__cell--no-quorum"),
         (cell.transfer == Some(Transfer::Passing)).then_some("map__cell--passing"),
     );
@@ -48,7 +48,13 @@ pub(super) fn ReplicaCell(props: &ReplicaCellProps) -> Html {
             data-detail={<&str>::from(cell.detail)}
             data-role={replica.map_or("none", |replica| replica.role.into())}
             data-note={replica.and_then(|replica| replica.note).map(<&str>::from)}>
-            if let Some(replica) = replica.filter(|_| cell.detail > CellDetail::Bar) {
+            if !cell.unmerged.is_empty() && cell.detail == CellDetail::Keys {
+                <span class="map__unmerged">
+                    for replica in cell.replicas() {
+                        <Contents replica={replica.clone()} detail={cell.detail} />
+                    }
+                </span>
+            } else if let Some(replica) = replica.filter(|_| cell.detail > CellDetail::Bar) {
                 <Contents replica={replica.clone()} detail={cell.detail} />
             }
             if let Some(Transfer::Receiving { rows, contents, .. }) = &cell.transfer {

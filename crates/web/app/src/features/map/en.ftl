@@ -36,6 +36,7 @@ map-outage = No quorum: { $regions }
 map-outage-count = No quorum in { $count } regions
 map-legend-count = Numbers count keys
 map-regions = { $count } regions
+map-regions-current = { $count } regions, up to date
 map-legend-move = Click an empty cell to move a replica there
 map-add-store = Add a store
 map-store = Store

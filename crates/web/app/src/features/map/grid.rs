@@ -28,17 +28,19 @@ use crate::{
 
 /// The heights in pixels that the stylesheet's sizes of a row need.
 const HEADER_HEIGHT: f64 = 48.0;
-const CLIENT_HEIGHT: f64 = 46.0;
-/// The least height of a store's row, with its share of the legend.
-const MIN_ROW_HEIGHT: f64 = 28.0;
-const SCHEDULER_HEIGHT: f64 = 24.0;
+const PARTY_HEIGHT: f64 = 24.0;
+const REQUEST_HEIGHT: f64 = 22.0;
+/// In a map that is narrower than [`ONE_LINE_WIDTH`], the request takes two lines.
+const WRAPPED_REQUEST_HEIGHT: f64 = 32.0;
+const MIN_ROW_HEIGHT: f64 = 26.0;
+const CROWDED_HEADER_HEIGHT: f64 = 28.0;
+const CROWDED_ROW_HEIGHT: f64 = 19.0;
 const TWO_LINE_HEIGHT: f64 = 42.0;
 const THREE_LINE_HEIGHT: f64 = 60.0;
 const LARGE_HEIGHT: f64 = 68.0;
 /// Large text also needs a map of this width.
 const LARGE_WIDTH: f64 = 960.0;
-/// In a narrower map, a cell has no room for its role beside its keys.
-const ONE_LINE_WIDTH: f64 = 480.0;
+const ONE_LINE_WIDTH: f64 = 600.0;
 const PROMPT_HEIGHT: f64 = 52.0;
 
 #[derive(Properties, PartialEq)]
@@ -143,15 +145,13 @@ pub fn RegionMap(RegionMapProps { onaction }: &RegionMapProps) -> Html {
     }
 }
 
-/// The stores come first: the client and the scheduler give up their rows if they are in the way.
+/// A crowded map shrinks every row. If the stores still do not fit, it drops the client's request.
 fn size_class(size: Size, grid: &RegionGrid) -> Classes {
     let rows = grid.rows.len().max(1) as f64;
-    let scheduler = if grid.scheduler.is_some() { SCHEDULER_HEIGHT } else { 0.0 };
-    let alone = (size.height - HEADER_HEIGHT) / rows;
-    let shared = alone - (CLIENT_HEIGHT + scheduler) / rows;
-    let needed = if size.width < ONE_LINE_WIDTH { TWO_LINE_HEIGHT } else { MIN_ROW_HEIGHT };
-    let is_crowded = shared < needed;
-    let row_height = if is_crowded { alone } else { shared };
+    let parties = if grid.scheduler.is_some() { 2.0 * PARTY_HEIGHT } else { PARTY_HEIGHT };
+    let request = if size.width < ONE_LINE_WIDTH { WRAPPED_REQUEST_HEIGHT } else { REQUEST_HEIGHT };
+    let row_height = (size.height - HEADER_HEIGHT - parties - request) / rows;
+    let crowded_height = CROWDED_HEADER_HEIGHT + request + (rows + 1.0) * CROWDED_ROW_HEIGHT;
     let height_class = if row_height < TWO_LINE_HEIGHT {
         Some("map--low")
     } else if row_height < THREE_LINE_HEIGHT {
@@ -161,7 +161,11 @@ fn size_class(size: Size, grid: &RegionGrid) -> Classes {
     } else {
         None
     };
-    classes!(height_class, is_crowded.then_some("map--crowded"))
+    classes!(
+        height_class,
+        (row_height < MIN_ROW_HEIGHT).then_some("map--crowded"),
+        (size.height < crowded_height).then_some("map--without-request"),
+    )
 }
 
 fn column_template(grid: &RegionGrid, sizes: &ColumnSizes) -> String {

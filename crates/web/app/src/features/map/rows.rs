@@ -77,10 +77,13 @@ fn RegionHeader(RegionHeaderProps { column, is_tab_stop }: &RegionHeaderProps) -
                     </b>
                     if let Some(icon) = icon {
                         <span class="map__status"><Icon name={icon} /><span>{ status }</span></span>
-                    } else if column.detail == CellDetail::Keys {
-                        <span class="map__epoch" data-testid="map-epoch">{ &column.epoch }</span>
+                    } else if let Some(version) = column.version {
+                        <span class="map__version">{ format!("version {version}") }</span>
                     }
                     <span class="map__range">{ range }</span>
+                    if let Some(conf_ver) = column.conf_ver {
+                        <span class="map__conf-ver">{ format!("conf_ver {conf_ver}") }</span>
+                    }
                 </span>
             }
         </div>

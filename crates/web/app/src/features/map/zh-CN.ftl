@@ -30,6 +30,7 @@ map-outage = 无多数派：{ $regions }
 map-outage-count = { $count } 个 Region 无多数派
 map-legend-count = 数字是键的个数
 map-regions = { $count } 个 Region
+map-regions-current = { $count } 个 Region，均为最新
 map-legend-move = 点击空白单元格可把副本迁移过去
 map-add-store = 添加节点
 map-store = 节点
