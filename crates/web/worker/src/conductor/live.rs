@@ -242,6 +242,7 @@ impl Live {
     fn on_user_action(&mut self, id: protocol::RequestId, action: Action) {
         // A user action cancels the rest of the running script.
         self.cancel_script();
+        self.replay.on_user_action(&action);
         let result = self.execute_action(action);
         self.autosave.request_save();
         self.frames.stale = true;

@@ -8,6 +8,7 @@ use std::{
 
 use bytes::Bytes;
 use cluster::{History, HistoryEvent, UI_CLIENT};
+use frames::action::Action;
 use port::Client;
 use protocol::{FromConductor, JobRun, OtherRun, ReplayError, ReplayJob, RequestId};
 use types::{
@@ -183,6 +184,13 @@ impl ReplayWorker {
                 self.backlog_events = 0;
                 self.submit(FOLLOW_REQUEST_ID, JobRun::Cluster, ReplayJob::Follow);
             }
+        }
+    }
+
+    /// Catches up now instead of after the interval, so that the steps of `action` open quickly.
+    pub(super) fn on_user_action(&mut self, action: &Action) {
+        if action.has_steps() {
+            self.follow_us = 0;
         }
     }
 
@@ -421,6 +429,18 @@ mod tests {
         {
             replay.catch_up_if_due(us, VirtualTime::new(us));
             assert_eq!(replay.queued.pop_front().is_some(), is_followed, "at {us}");
+        }
+    }
+
+    #[test]
+    fn action_with_steps_is_followed_at_once() {
+        let crash = Action::Crash { store: types::id::StoreId::new(1) };
+        for (action, is_followed) in [(crash, true), (Action::Workload(None), false)] {
+            let mut replay = busy_worker();
+            replay.follow_us = FOLLOW_INTERVAL_US;
+            replay.on_user_action(&action);
+            replay.catch_up_if_due(1, VirtualTime::new(1));
+            assert_eq!(replay.queued.pop_front().is_some(), is_followed, "{action:?}");
         }
     }
 
