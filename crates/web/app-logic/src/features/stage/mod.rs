@@ -38,7 +38,7 @@ pub use self::{
     inspection::{CheckedCell, InspectedMessage, MessageField},
     layout::Layout,
     message::{MessageMsg, inspected_message, selected_message},
-    motion::{FlowLine, Motion, Picture, TimerRing},
+    motion::{FlowLine, Motion, NextPicture, Picture, TimerRing},
     network::StageMsg,
     scene::{Group, JointScene, LinkScene, Scene},
     selection::Selection,
