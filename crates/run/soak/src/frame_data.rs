@@ -14,12 +14,14 @@ use types::{
     disk::RowKey,
     id::{PeerId, RegionId, StoreId},
     raft::{ConfState, LogIndex},
-    store::ColumnFamily,
+    store::{ColumnFamily, Region},
 };
 
 /// A replica, as read from a store or a disk.
 struct Truth {
     region: RegionId,
+    /// `None` if the replica is uninitialized.
+    range: Option<Region>,
     peer: PeerId,
     members: ConfState,
     applied: LogIndex,
@@ -44,7 +46,14 @@ pub fn check_frame_data(sim: &Simulation, frame: &Frame) -> Result<(), String> {
             let located = |problem| format!("{id} on {} at {}: {problem}", store.id, frame.now);
             check_replica(region, store.id, truth).map_err(located)?;
             if let Some(truth) = truth.filter(|_| id == frame.region.id) {
-                check_row(frame, store.id, truth).map_err(located)?;
+                // A store that has missed a merge has some of the keys in other replicas.
+                let is_narrow = truth.range.as_ref().is_some_and(|own| !own.covers(&frame.region));
+                let is_holder = |other: &&Truth| {
+                    let overlaps = |own: &Region| own.overlaps(&frame.region);
+                    other.region == id || (is_narrow && other.range.as_ref().is_some_and(overlaps))
+                };
+                let holders: Vec<_> = replicas.iter().filter(is_holder).collect();
+                check_row(frame, store.id, &holders).map_err(located)?;
             }
         }
     }
@@ -67,6 +76,7 @@ fn replicas_in_memory(store: &Store) -> Vec<Truth> {
     peers
         .map(|(peer, (_, raft))| Truth {
             region: peer.region.id,
+            range: Some(peer.region).filter(|own| !own.peers.is_empty()),
             peer: peer.peer,
             members: raft.conf_state().clone(),
             applied: peer.applied,
@@ -102,6 +112,7 @@ fn replicas_on_disk(disk: &MemoryDisk) -> Option<Vec<Truth>> {
             .collect();
         replicas.push(Truth {
             region: region.id,
+            range: Some(region).filter(|own| !own.peers.is_empty()),
             peer,
             members: conf_state,
             applied: apply.map(|apply| apply.applied).unwrap_or_default(),
@@ -145,20 +156,21 @@ fn check_replica(
     Err(format!("{shown:?}, but applied {applied}, {keys} keys, {bytes} bytes, {members:?}"))
 }
 
-fn check_row(frame: &Frame, store: StoreId, truth: &Truth) -> Result<(), String> {
+fn check_row(frame: &Frame, store: StoreId, holders: &[&Truth]) -> Result<(), String> {
     let table = frame.data.as_ref().ok_or("the frame has no table")?;
     let row = table.rows.iter().find(|row| row.store == store).ok_or("the table has no row")?;
-    if (truth.pairs.len() as u64) < truth.keys {
+    if holders.iter().any(|truth| (truth.pairs.len() as u64) < truth.keys) {
         return Ok(());
     }
+    let pairs = || holders.iter().flat_map(|truth| &truth.pairs);
     for (key, shown) in table.keys.iter().zip(&row.values) {
-        let found = truth.pairs.iter().find(|(cf, stored, _)| *cf == key.cf && *stored == key.key);
+        let found = pairs().find(|(cf, stored, _)| *cf == key.cf && *stored == key.key);
         let value = found.map(|(_, _, value)| Excerpt::new(value));
         if *shown != value {
             return Err(format!("{key:?} is shown as {shown:?}, but is {value:?}"));
         }
     }
-    let stored = truth.pairs.iter().filter(|(_, key, _)| frame.region.contains(key)).count();
+    let stored = pairs().filter(|(_, key, _)| frame.region.contains(key)).count();
     let is_window = table.has_earlier || table.has_later;
     if !is_window && row.values.iter().flatten().count() != stored {
         return Err(format!("the table omits some of {stored} keys, and does not say so"));

@@ -405,7 +405,7 @@ fn store_that_has_missed_a_split_shows_its_keys() {
     }
     run.sim.conductor_mut().select_region(RegionId::new(2));
     let data = DataView::new(&run.frame()).expect("the data is known");
-    assert!(data.rows[0].is_unsplit && !data.rows[1].is_unsplit);
+    assert!(data.rows[0].missed.is_some() && data.rows[1].missed.is_none());
     assert_eq!(data.rows[0].contents, data.rows[1].contents);
 }
 

@@ -167,6 +167,10 @@ fn check_data_table(session: &Session, replicas: &[Replica]) -> Result<()> {
             ensure!(!has_keys || is_installing, "no data: {row:?}");
             continue;
         };
+        // [`soak::check_frame_data`] has compared the keys of its other replicas.
+        if !state.region.covers(&session.frame().region) {
+            continue;
+        }
         for (column, cell) in view.columns.iter().zip(cells) {
             let name = format!("{}{}", column.prefix, column.key);
             let stored = state.data.iter().find(|(cf, key, _)| display_key(*cf, key) == name);

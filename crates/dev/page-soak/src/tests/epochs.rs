@@ -2,6 +2,7 @@
 
 use app_logic::features::{
     client::OperationView,
+    data::{Contents, DataView},
     events::EventView,
     logs::Direction,
     map::{CellDetail, GridPosition, RegionGrid},
@@ -129,13 +130,41 @@ fn routes_from_before_a_merge_share_a_column() {
     assert_eq!(records("", &grid(&session).client), expected);
 }
 
-#[test]
-fn store_that_missed_a_merge_shows_both_replicas() {
+fn merge_without_s3() -> Session {
     let mut session = start("election_ticks=100");
     play(&mut session, &["put a = 1", "op(1) = done", "split m", "regions = 2", "run 1 s"]);
     // The leader freezes the source only if it reaches every replica.
     play(&mut session, &["merge R1 into R2 via S1", "version(R1 on S3) = 3"]);
     play(&mut session, &["partition S1 S2 | S3", "regions = 1", "run 1 s"]);
+    session
+}
+
+#[test]
+fn store_that_missed_a_merge_has_the_keys_of_both_replicas() {
+    let mut session = merge_without_s3();
+    let view = |session: &Session| DataView::new(session.frame()).expect("no data");
+    let values = |session: &Session| match view(session).rows.remove(2).contents {
+        Contents::Cells(cells) => cells.into_iter().map(|cell| cell.value).collect::<Vec<_>>(),
+        Contents::Note(note) => panic!("{note:?}"),
+    };
+    let both = [Some("1".to_owned()), Some("2".to_owned())];
+    assert_eq!(values(&session), both);
+    let note = view(&session).difference().expect("no note");
+    assert!(ENGLISH.translate(&note).starts_with("Not merged yet on S3"));
+    assert!(holds(&session, "data(S3) = pear:2 and data(S1) = a:1 pear:2"));
+
+    // Only the old replica still has this key.
+    play(&mut session, &["delete a", "data(S1 S2) = pear:2"]);
+    assert_eq!(values(&session), both);
+    play(&mut session, &["run 1 s", "crash S3"]);
+    session.reload();
+    play(&mut session, &["run 100 ms"]);
+    assert_eq!(values(&session), both);
+}
+
+#[test]
+fn store_that_missed_a_merge_shows_both_replicas() {
+    let mut session = merge_without_s3();
     let cell = |session: &Session| {
         ENGLISH.translate(&grid(session).rows[2].cells[0].description(StoreId::new(3)))
     };

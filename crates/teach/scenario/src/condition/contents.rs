@@ -91,13 +91,16 @@ fn known_pairs(
     region: RegionId,
     store: StoreId,
 ) -> Option<(BTreeSet<String>, usize)> {
-    let summary = find_region(frame, region)?.replica_on(store)?.data.as_ref()?;
+    let replica = find_region(frame, region)?.replica_on(store)?;
+    let summary = replica.data.as_ref()?;
     let mut pairs: BTreeSet<String> =
         summary.first.iter().filter_map(|pair| format_pair(&pair.key.start, &pair.value)).collect();
     if let Some(table) = frame.data.as_ref().filter(|_| region == frame.region.id)
         && let Some(row) = table.rows.iter().find(|row| row.store == store)
     {
-        let cells = table.keys.iter().zip(&row.values);
+        // After a missed merge, the row also has the keys of another replica.
+        let own = replica.own_region.as_deref().unwrap_or(&frame.region);
+        let cells = table.keys.iter().zip(&row.values).filter(|(key, _)| own.contains(&key.key));
         pairs.extend(cells.filter_map(|(key, value)| format_pair(&key.key, value.as_ref()?)));
     }
     Some((pairs, usize::try_from(summary.keys).ok()?))

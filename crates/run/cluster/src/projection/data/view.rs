@@ -102,23 +102,45 @@ impl Projection {
     fn unsplit_parent(&self, region: &Region, store: StoreId) -> Option<(&Region, &ReplicaData)> {
         region.peer_on(store)?;
         let data = self.data.stores.get(&store)?;
-        let applied_region = |id: RegionId| {
-            let applied = if data.is_running {
-                self.regions.get(&id)?.peers.get(&store)?.region.as_ref()?
-            } else {
-                &data.disk.peers.get(&id)?.region
-            };
-            (!applied.peers.is_empty()).then_some(applied)
-        };
-        if applied_region(region.id).is_some() {
+        if self.applied_region(region.id, store).is_some() {
             return None;
         }
 
         data.replicas.iter().find_map(|(id, replica)| {
-            let other = applied_region(*id)?;
+            let other = self.applied_region(*id, store)?;
             (other.start < region.start && other.contains(&region.start))
                 .then_some((other, replica))
         })
+    }
+
+    /// The region `id` as `store` has applied it, unless the replica is uninitialized.
+    fn applied_region(&self, id: RegionId, store: StoreId) -> Option<&Region> {
+        let data = self.data.stores.get(&store)?;
+        let applied = if data.is_running {
+            self.regions.get(&id)?.peers.get(&store)?.region.as_ref()?
+        } else {
+            &data.disk.peers.get(&id)?.region
+        };
+        (!applied.peers.is_empty()).then_some(applied)
+    }
+
+    /// The replicas in which the store of `frame` keeps the keys of `region`. There are several if
+    /// it has missed a merge.
+    fn holders(&self, region: &Region, frame: &ReplicaFrame) -> Option<Vec<&ReplicaData>> {
+        let replicas = &self.data.stores.get(&frame.store)?.replicas;
+        let (id, own) = match self.unsplit_parent(region, frame.store) {
+            Some((parent, data)) => (parent.id, data),
+            None => (region.id, replicas.get(&region.id)?),
+        };
+        let mut holders = vec![own];
+        if frame.own_region.as_ref().is_some_and(|own| !own.covers(region)) {
+            let overlaps = |other| {
+                self.applied_region(other, frame.store).is_some_and(|other| other.overlaps(region))
+            };
+            let others = replicas.iter().filter(|(other, _)| **other != id && overlaps(**other));
+            holders.extend(others.map(|(_, data)| data));
+        }
+        Some(holders)
     }
 
     /// The data of `region` and, while their keys fit, that of the nearest others in `regions`.
@@ -158,16 +180,11 @@ impl Projection {
         if self.data.is_ignored {
             return None;
         }
-        let mut replicas: Vec<(&ReplicaFrame, &ReplicaData)> = frames
-            .iter()
-            .filter_map(|frame| {
-                let own = self.data.stores.get(&frame.store)?.replicas.get(&region.id);
-                let parent = self.unsplit_parent(region, frame.store).map(|(_, data)| data);
-                Some((frame, parent.or(own)?))
-            })
-            .collect();
+        let mut replicas: Vec<(&ReplicaFrame, Vec<&ReplicaData>)> =
+            frames.iter().filter_map(|frame| Some((frame, self.holders(region, frame)?))).collect();
         replicas.sort_by_key(|(frame, _)| std::cmp::Reverse(frame.applied));
-        let by_progress: Vec<&ReplicaData> = replicas.iter().map(|(_, data)| *data).collect();
+        let by_progress: Vec<&ReplicaData> =
+            replicas.iter().flat_map(|(_, holders)| holders.iter().copied()).collect();
 
         let mut table = key_window(region, &by_progress);
         table.median = by_progress
@@ -175,9 +192,9 @@ impl Projection {
             .and_then(|newest| newest.keys.within(&region.start, &region.end).median());
         table.rows = replicas
             .iter()
-            .map(|(frame, data)| DataRow {
-                store: frame.store,
-                values: table.keys.iter().map(|key| data.keys.get(key).cloned()).collect(),
+            .map(|(frame, holders)| {
+                let value = |key| holders.iter().find_map(|data| data.keys.get(key)).cloned();
+                DataRow { store: frame.store, values: table.keys.iter().map(value).collect() }
             })
             .collect();
         table.rows.sort_by_key(|row| row.store);

@@ -58,14 +58,38 @@ pub struct Row {
     pub store: StoreId,
     /// Whether the row shows the store's disk instead of its memory.
     pub is_down: bool,
-    /// Whether the store has not applied the split that created one of the regions.
-    pub is_unsplit: bool,
+    /// A change of the regions that the store has not applied.
+    pub missed: Option<Missed>,
     pub applied: Option<u64>,
     /// How many more entries the most advanced replica has applied.
     pub behind: u64,
     /// Whether the replica has applied an entry where the most advanced one has another.
     is_diverged: bool,
     pub contents: Contents,
+}
+
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
+pub enum Missed {
+    Split,
+    Merge,
+}
+
+impl Missed {
+    fn by(store: StoreId, frame: &Frame) -> Option<Self> {
+        let mut replicas = frame.regions.iter().filter_map(|region| region.replica_on(store));
+        if replicas.any(|replica| replica.standing == Standing::Unsplit) {
+            return Some(Self::Split);
+        }
+        frame.unmerged.iter().any(|replica| replica.store == store).then_some(Self::Merge)
+    }
+
+    #[must_use]
+    pub fn name(self) -> Message {
+        match self {
+            Self::Split => message!("map-unsplit"),
+            Self::Merge => message!("data-is-unmerged"),
+        }
+    }
 }
 
 #[derive(Debug, Clone, PartialEq, Eq)]
@@ -161,9 +185,15 @@ impl DataView {
     /// Explains the rows and cells that are marked, if there are any.
     #[must_use]
     pub fn difference(&self) -> Option<Message> {
-        let unsplit: Vec<&Row> = self.rows.iter().filter(|row| row.is_unsplit).collect();
-        if !unsplit.is_empty() {
-            return Some(message!("data-unsplit", stores = store_list(&unsplit)));
+        let stores_that_missed = |change| {
+            let rows: Vec<_> = self.rows.iter().filter(|row| row.missed == Some(change)).collect();
+            (!rows.is_empty()).then(|| store_list(&rows))
+        };
+        if let Some(stores) = stores_that_missed(Missed::Split) {
+            return Some(message!("data-unsplit", stores));
+        }
+        if let Some(stores) = stores_that_missed(Missed::Merge) {
+            return Some(message!("data-unmerged", stores));
         }
 
         let has_difference = |contents: &Contents| match contents {
@@ -278,11 +308,7 @@ impl Row {
         Self {
             store: store.id,
             is_down: replica.role.is_none(),
-            is_unsplit: frame
-                .regions
-                .iter()
-                .filter_map(|region| region.replica_on(store.id))
-                .any(|replica| replica.standing == Standing::Unsplit),
+            missed: Missed::by(store.id, frame),
             applied: applied.map(LogIndex::get),
             behind: applied.map_or(0, |applied| newest.applied.since(applied)),
             is_diverged: applied.is_some_and(|applied| {
@@ -312,7 +338,7 @@ impl Row {
         Self {
             store: store.id,
             is_down: false,
-            is_unsplit: false,
+            missed: None,
             applied: None,
             behind: 0,
             is_diverged: false,

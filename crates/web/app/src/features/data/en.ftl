@@ -3,6 +3,8 @@ data-explained = Each store applies its log to its own copy of the data.
 data-one-region = These are the keys of { $region }. Choose another region to see its keys.
 data-differs = An amber cell differs from the newest replica.
 data-unsplit = Not split yet on { $stores }: the old region has these keys.
+data-unmerged = Not merged yet on { $stores }: the old regions have these keys.
+data-is-unmerged = Not merged yet
 data-behind = { $count ->
     [one] { $store } is 1 entry behind.
    *[other] { $store } is { $count } entries behind.

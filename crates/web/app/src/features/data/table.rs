@@ -199,9 +199,9 @@ fn StoreRow(StoreRowProps { view, row }: &StoreRowProps) -> Html {
                 if row.is_down {
                     <Icon name="power" />
                     <span class="visually-hidden">{ t.t(key!("data-from-disk")) }</span>
-                } else if row.is_unsplit {
+                } else if let Some(missed) = row.missed {
                     <Icon name="hourglass" />
-                    <span class="visually-hidden">{ t.t(key!("map-unsplit")) }</span>
+                    <span class="visually-hidden">{ t.translate(&missed.name()) }</span>
                 }
             </th>
             if view.has_no_replica(row) {
