@@ -30,6 +30,14 @@ fn write_that_waited_for_a_restart_gets_its_result() {
 }
 
 #[test]
+fn write_that_waited_for_a_paused_leader_gets_its_result() {
+    let mut session = start("election_ticks=1000");
+    play(&mut session, &["pause S1", "put x = 3", "op(3) = unknown within 60 s"]);
+    play(&mut session, &["resume S1", "op(3) = done", "run 500 ms"]);
+    assert!(caption(&session).starts_with("x = 3 is committed."), "{}", caption(&session));
+}
+
+#[test]
 fn merge_during_which_the_user_writes_gets_its_result() {
     for key in ["a", "z"] {
         let mut session = start("");

@@ -1,6 +1,6 @@
 //! Chooses the most important thing to say about a frame.
 
-use frames::{Frame, StoreFrame, action::Action};
+use frames::{Frame, ProcessStatus, StoreFrame, action::Action};
 use i18n::{key, message};
 use types::{
     raft::{LogIndex, Preset},
@@ -240,7 +240,12 @@ impl Narrator<'_> {
         let other_leaders = self.leadership.describe_other_leaders(self.frame);
         let mut caption = self.leadership.describe(self.frame);
         let Some(leader) = self.leadership.leader() else {
-            let is_reloaded = self.frame.event.segment > 1 && self.frame.latest_action.is_none();
+            let is_running = |store: &StoreFrame| {
+                !matches!(store.status, ProcessStatus::Crashed | ProcessStatus::Stopped(_))
+            };
+            let is_reloaded = self.frame.event.segment > 1
+                && self.frame.latest_action.is_none()
+                && self.frame.stores.iter().any(is_running);
             caption.details.splice(..0, is_reloaded.then(|| message!("caption-reloaded")));
             return self.name_region(caption);
         };

@@ -313,3 +313,15 @@ fn election_that_misses_the_leader_reports_the_votes_it_needs() {
     frame.stores[1].role = Role::Candidate;
     assert!(narrate(&frame).contains("votes"), "{}", narrate(&frame));
 }
+
+#[test]
+fn reload_restarts_nothing_if_all_stores_are_down() {
+    let mut frame = frame(1_000);
+    frame.event.segment = 2;
+    for store in &mut frame.stores {
+        (store.role, store.status) = (Role::Follower, ProcessStatus::Crashed);
+    }
+    assert!(!narrate(&frame).contains("The reload restarted"), "{}", narrate(&frame));
+    frame.stores[0].status = ProcessStatus::Up;
+    assert!(narrate(&frame).contains("The reload restarted"), "{}", narrate(&frame));
+}

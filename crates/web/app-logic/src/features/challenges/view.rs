@@ -1,6 +1,7 @@
 //! What the panel of a challenge shows.
 
 use frames::permission::Permission;
+use i18n::{Key, key};
 use protocol::{challenge::ChallengeVerdict, lesson::Text};
 use types::id::StoreId;
 
@@ -9,6 +10,9 @@ use crate::{
     Msg, Page, commands,
     run::{Source, memory::work_key},
 };
+
+/// An election timeout that a student does not wait for.
+const SLOW_TIMEOUT_MS: u64 = 10_000;
 
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct ChallengeView {
@@ -31,6 +35,8 @@ pub struct ChallengeView {
     pub is_unsaved: bool,
     /// The stores that get a button to start an election.
     pub candidates: Vec<StoreId>,
+    /// The label of those buttons.
+    pub elections_label: Key,
     /// The URL of the next built-in challenge.
     pub next_url: Option<String>,
 }
@@ -123,6 +129,7 @@ impl ChallengeView {
                     .as_ref()
                     .is_some_and(|id| page.memory.unsaved.contains(&work_key(id))),
             candidates: if may_campaign { page.cluster().stores() } else { Vec::new() },
+            elections_label: elections_label(page),
             next_url: file.and_then(|file| next_url(page, file.address.as_deref()?)),
         })
     }
@@ -133,6 +140,13 @@ pub fn start_over(page: &Page) -> Msg {
     let has_moves = page.session.challenge.moves > 0 || page.attempt.restored_moves > 0;
     let command = commands::RESET.command();
     if has_moves { Msg::Run(command) } else { Msg::Confirm(command) }
+}
+
+fn elections_label(page: &Page) -> Key {
+    match page.session.frame().map(|frame| frame.settings.election_ticks * frame.settings.tick_ms) {
+        Some(SLOW_TIMEOUT_MS..) => key!("challenge-elections-slow"),
+        _ => key!("challenge-elections"),
+    }
 }
 
 fn next_url(page: &Page, address: &str) -> Option<String> {

@@ -1,7 +1,7 @@
 //! Help with the next move: hints, and the buttons that play the clock.
 
 use app_logic::{Msg, commands, text::localize};
-use i18n::{key, message};
+use i18n::message;
 use types::id::StoreId;
 use ui::{Announcement, Button, RichText};
 use yew::prelude::*;
@@ -33,15 +33,15 @@ pub(super) fn Hints(ViewProps { view }: &ViewProps) -> Html {
     }
 }
 
-/// Election timers are too slow to expire in a challenge, so the user picks the store instead.
+/// Election timers are usually too slow to expire in a challenge, so the user picks the store.
 #[component]
 pub(super) fn Elections(ViewProps { view }: &ViewProps) -> Html {
     let t = use_translation();
     html! {
         if !view.candidates.is_empty() {
             <div class="challenge__elections" translate="no" role="group"
-                aria-label={t.t(key!("challenge-elections"))}>
-                <span class="challenge__prompt">{ t.t(key!("challenge-elections")) }</span>
+                aria-label={t.t(view.elections_label)}>
+                <span class="challenge__prompt">{ t.t(view.elections_label) }</span>
                 for &store in &view.candidates {
                     <Candidate key={store.to_string()} {store} />
                 }
