@@ -9,8 +9,10 @@ mod trial;
 mod ways;
 mod writer;
 
+use std::cell::Cell;
+
 use cluster::{Recording, RuleRegistries};
-use teach_types::script::{FigureDraft, NoScript};
+use teach_types::script::{FigureDraft, MAX_SCRIPT_EVENTS, NoScript};
 use types::{
     id::MAX_SAFE,
     settings::{Settings, TABLE},
@@ -19,7 +21,7 @@ use types::{
 pub use self::picture::differences;
 use self::{
     story::Story,
-    trial::Trial,
+    trial::{Allowance, Trial},
     writer::{Style, Writer},
 };
 
@@ -35,6 +37,15 @@ const SEEDS: u64 = 3;
 /// Returns [`NoScript`] if no script can perform the actions of the run.
 pub fn write(recording: Recording, registries: RuleRegistries) -> Result<FigureDraft, NoScript> {
     let story = Story::read(recording, registries)?;
+    search(&story, &Allowance::new(Cell::new(MAX_SCRIPT_EVENTS)), registries)
+}
+
+/// Once `allowance` is spent, only the run's own timing is left to try, which takes one pass.
+fn search(
+    story: &Story,
+    allowance: &Allowance,
+    registries: RuleRegistries,
+) -> Result<FigureDraft, NoScript> {
     let conditional = (0..SEEDS).flat_map(|offset| {
         let seed = (story.settings.seed + offset) % (MAX_SAFE + 1);
         let settings = Settings { seed, ..story.settings };
@@ -51,10 +62,12 @@ pub fn write(recording: Recording, registries: RuleRegistries) -> Result<FigureD
         if !rehearses && drafts.iter().any(|draft| flaws(draft) == 0) {
             break;
         }
-        let trial = Trial::new(settings, rehearses, registries);
+        let is_timed = style == Style::Timed;
+        let allowance =
+            if is_timed { Allowance::new(Cell::new(u64::MAX)) } else { allowance.clone() };
+        let trial = Trial::new(settings, rehearses, allowance, registries);
         let written = Writer::new(trial, style).write(&story.chapters);
         let is_rehearsed = matches!(written, Ok((_, true)));
-        let is_timed = style == Style::Timed;
         let draft = written.map(|(stages, _)| FigureDraft {
             settings: changes(settings),
             is_timed,
@@ -71,4 +84,27 @@ pub fn write(recording: Recording, registries: RuleRegistries) -> Result<FigureD
 fn changes(settings: Settings) -> Vec<(String, String)> {
     let changed = TABLE.iter().filter(|spec| spec.get(&settings) != spec.get(&Settings::default()));
     changed.map(|spec| (spec.name.to_owned(), spec.format(spec.get(&settings)))).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use mutants::RULE_REGISTRIES;
+
+    use super::*;
+    use crate::{Line, Run};
+
+    #[test]
+    fn search_past_its_allowance_repeats_the_timing() {
+        let mut run = Run::new(Settings::default(), RULE_REGISTRIES);
+        for line in ["run 2 s", "put x = 1", "run 1 s"] {
+            run.execute(&Line::try_from(line.to_owned()).expect(line)).expect(line);
+        }
+        let story = Story::read(run.recording().expect("valid"), RULE_REGISTRIES).expect("a story");
+        for (events, is_timed) in [(MAX_SCRIPT_EVENTS, false), (10, true)] {
+            let draft = search(&story, &Allowance::new(Cell::new(events)), RULE_REGISTRIES)
+                .expect("a script");
+            assert_eq!(draft.is_timed, is_timed);
+            assert!(draft.stages.iter().all(|stage| stage.differences.is_empty()));
+        }
+    }
 }

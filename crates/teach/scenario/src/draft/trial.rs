@@ -29,12 +29,21 @@ pub(super) struct Trial {
     lines: Vec<String>,
     /// How long a wait is tried.
     pub(super) timeout_ms: u64,
-    /// The events of all runs so far, including those of lines that were discarded.
-    events: Rc<Cell<u64>>,
+    allowance: Allowance,
+    /// What was left of it when the trial began.
+    first_events_left: u64,
 }
 
+/// The events that trials may still cause together, including those of lines that are discarded.
+pub(super) type Allowance = Rc<Cell<u64>>;
+
 impl Trial {
-    pub(super) fn new(settings: Settings, rehearses: bool, registries: RuleRegistries) -> Self {
+    pub(super) fn new(
+        settings: Settings,
+        rehearses: bool,
+        allowance: Allowance,
+        registries: RuleRegistries,
+    ) -> Self {
         let start = |settings| {
             let mut run = Run::new(settings, registries);
             run.limit();
@@ -50,7 +59,13 @@ impl Trial {
                 runs.push(run);
             }
         }
-        Self { runs, lines: Vec::new(), timeout_ms: 0, events: Rc::default() }
+        Self {
+            runs,
+            lines: Vec::new(),
+            timeout_ms: 0,
+            first_events_left: allowance.get(),
+            allowance,
+        }
     }
 
     pub(super) fn frame(&mut self) -> Frame {
@@ -62,7 +77,7 @@ impl Trial {
     }
 
     pub(super) fn is_exhausted(&self) -> bool {
-        self.is_rehearsed() && self.events.get() > MAX_REHEARSED_EVENTS
+        self.is_rehearsed() && self.first_events_left - self.allowance.get() > MAX_REHEARSED_EVENTS
     }
 
     /// Ends some rehearsals, or the remaining ones.
@@ -91,8 +106,8 @@ impl Trial {
             }
             runs.push(run);
         }
-        let (lines, events) = (self.lines.clone(), Rc::clone(&self.events));
-        let mut next = Self { runs, lines, timeout_ms: self.timeout_ms, events };
+        let (lines, allowance) = (self.lines.clone(), Rc::clone(&self.allowance));
+        let mut next = Self { runs, lines, allowance, ..*self };
         for (line, waited_us) in parsed.iter().zip(longest_us) {
             next.note(line, waited_us);
         }
@@ -101,11 +116,15 @@ impl Trial {
 
     /// Returns how long the line has taken, in microseconds.
     fn execute(&self, run: &mut Run, line: &Line) -> Option<u64> {
+        if self.allowance.get() == 0 {
+            return None;
+        }
         let conductor = run.sim_mut().conductor();
         let (event, start) = (conductor.event(), conductor.now());
         let result = run.execute(line);
         let conductor = run.sim_mut().conductor();
-        self.events.set(self.events.get() + conductor.event().seq.saturating_sub(event.seq));
+        let events = conductor.event().seq.saturating_sub(event.seq);
+        self.allowance.update(|left| left.saturating_sub(events));
         result.ok().map(|()| conductor.now().since(start))
     }
 
