@@ -83,6 +83,7 @@ submissions-row = row { $number }
 
 submissions-setting = The link has { $name } = { $found }, but the challenge has { $wanted }.
 submissions-other-start = The run's initial state differs from the challenge's.
+submissions-other-script = The link is from an edited challenge, or from another one. Its script has other actions.
 submissions-ends-early = The run ends before the challenge begins.
 submissions-forbidden = At { $at } s: { $action }. The challenge does not allow “{ $permission }”.
 submissions-other-run = Replaying the actions gives a different run. The link was edited, or created with real disks.

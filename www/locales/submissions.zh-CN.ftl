@@ -83,6 +83,7 @@ submissions-row = 第 { $number } 行
 
 submissions-setting = 链接的集群设置是 { $name } = { $found }，而挑战是 { $wanted }。
 submissions-other-start = 这次运行的开头与挑战不同。
+submissions-other-script = 链接来自修改过的挑战或另一个挑战：脚本中的操作不同。
 submissions-ends-early = 这次运行在挑战开始之前就结束了。
 submissions-forbidden = 在 { $at } 秒：{ $action }。挑战不允许“{ $permission }”。
 submissions-other-run = 重放这些操作得到的运行与链接不符。链接被改动过，或来自使用真实磁盘的集群。

@@ -9,7 +9,10 @@ use teach_types::{
     challenge::{ChallengeVerdict, CorrectRun, Damage, RuleMoment},
     lesson::GoalResult,
 };
-use types::time::{US_PER_MS, VirtualTime};
+use types::{
+    codec,
+    time::{US_PER_MS, VirtualTime},
+};
 
 use crate::{Changes, Goal, GoalError, Host, Line, Run, RunError, Scenario, Section};
 
@@ -50,6 +53,16 @@ pub struct CorrectReplay {
 #[must_use]
 pub fn has_bug(frame: &Frame) -> bool {
     frame.stores.iter().any(|store| store.rules.is_some())
+}
+
+/// Hashes the instructions of a challenge's script, if it has one. Submissions store the result, so
+/// it covers only text as its author wrote it. Waits are left out, because an instructor may have
+/// to change them after an upgrade.
+#[must_use]
+pub fn instructions_hash(scenario: Option<&Scenario>) -> u64 {
+    let lines = scenario.into_iter().flat_map(|own| [own.before.clone(), own.sequel()]).flatten();
+    let instructions = lines.filter(|line| matches!(line, Line::Do(_))).map(|line| line.text());
+    codec::hash(instructions.collect::<Vec<_>>().join("\n").as_bytes())
 }
 
 /// A user's moves in a challenge with an injected bug.

@@ -7,7 +7,7 @@ use teach_types::{
     scenario::{ScenarioFile, ScenarioScript},
 };
 
-use crate::{Changes, Line, ReadError, Scenario, source};
+use crate::{Changes, Line, ReadError, Scenario, challenge::instructions_hash, source};
 
 /// Display name for a file without a URL.
 const DEFAULT_FILE_NAME: &str = "the file";
@@ -49,6 +49,7 @@ pub fn parse_hosted_file(
         title,
         allowed: scenario.allow.as_deref().and_then(Permission::parse_list),
         script: scenario.lesson.is_none().then(|| to_script(&scenario)),
+        instructions_hash: instructions_hash(Some(&scenario)),
         source: scenario.lesson.is_none().then(|| source::describe(text)),
         caption: scenario.caption,
         goal: scenario.goal,

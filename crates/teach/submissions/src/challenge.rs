@@ -106,6 +106,7 @@ pub struct PreparedChallenge {
     /// The cluster before the challenge's setup.
     pub(crate) saved: SavedCluster,
     pub(crate) start_hash: u64,
+    pub(crate) instructions_hash: u64,
     /// The actions and single-step commands recorded during the challenge's setup.
     pub(crate) prepared: Vec<RecordedInput>,
     /// The script that keeps running until the student acts.
@@ -162,6 +163,7 @@ impl PreparedChallenge {
         let goal = Goal::read(&goal_text)?;
         let allow_text = non_empty(&task.allow).or(embed.allow).or_else(|| scenario?.allow.clone());
         let allowed = allow_text.as_deref().map(parse_permissions).transpose()?;
+        let instructions_hash = scenario::challenge::instructions_hash(scenario);
         let (mut host, sequel) = start.run_setup(embed.at)?;
         if let Some(region) = embed.region {
             host.conductor.select_region(region);
@@ -182,6 +184,7 @@ impl PreparedChallenge {
             host,
             saved: segment.saved,
             start_hash: segment.start_hash,
+            instructions_hash,
             prepared: segment.inputs.into_iter().filter(RecordedInput::is_manual).collect(),
             sequel,
         })

@@ -47,7 +47,15 @@ impl PreparedChallenge {
     /// Panics if a store panics, which some injected bugs cause.
     #[must_use]
     pub fn check(&self, submission: &Submission, is_overdue: &dyn Fn() -> bool) -> LinkVerdict {
-        match decode_segment(submission).and_then(|segment| self.check_run(&segment, is_overdue)) {
+        let played = decode_segment(submission).and_then(|(segment, instructions_hash)| {
+            // The hash can only refuse a link. Earlier builds have made links without one.
+            if instructions_hash.is_some_and(|hash| hash != self.instructions_hash) {
+                check_settings(&segment.saved.settings, &self.saved.settings)?;
+                return Err(Refusal::OtherScript.into());
+            }
+            self.check_run(&segment, is_overdue)
+        });
+        match played {
             Ok(played) => LinkVerdict::Played(Box::new(played)),
             Err(outcome) => outcome,
         }
@@ -246,8 +254,9 @@ fn check_settings(found: &Settings, wanted: &Settings) -> Result<(), Refusal> {
     }
 }
 
-/// Decodes the recorded run in a submission's link. Only its last segment can be the student's.
-fn decode_segment(submission: &Submission) -> Result<Segment, LinkVerdict> {
+/// Decodes the recorded run in a submission's link, and the hash of its script's instructions. Only
+/// the last segment can be the student's.
+fn decode_segment(submission: &Submission) -> Result<(Segment, Option<u64>), LinkVerdict> {
     let fragment = match &submission.runs[..] {
         [] => return Err(LinkVerdict::NoLink),
         [only] if only.len() > MAX_LENGTH => return Err(RUN_TOO_LONG),
@@ -262,12 +271,13 @@ fn decode_segment(submission: &Submission) -> Result<Segment, LinkVerdict> {
         })
     };
     let bytes = decode_fragment(fragment).and_then(Result::ok).unwrap_or_default();
-    let run = LinkPayload::decode(&bytes).map_err(|release| unreadable(release.into()))?.recording;
+    let LinkPayload { recording: run, instructions_hash, .. } =
+        LinkPayload::decode(&bytes).map_err(|release| unreadable(release.into()))?;
     let chunks = Recording::decompress_link(&run, MAX_UNPACKED_BYTES).map_err(unreadable)?;
     let mut recording = replay::decode_without_disks(&chunks).map_err(unreadable)?;
     let segment = recording.segments.pop().expect("a decoded recording has a segment");
     if segment.end.seq > MAX_EVENTS || segment.inputs.len() > MAX_INPUTS {
         return Err(RUN_TOO_LONG);
     }
-    Ok(segment)
+    Ok((segment, instructions_hash))
 }

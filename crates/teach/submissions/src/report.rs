@@ -199,6 +199,7 @@ impl Refusal {
                 wanted = wanted.as_str()
             ),
             Self::OtherStart => message!("submissions-other-start"),
+            Self::OtherScript => message!("submissions-other-script"),
             Self::EndsEarly => message!("submissions-ends-early"),
             Self::Forbidden { at, action, permission } => {
                 let word = PERMISSIONS.iter().find(|(_, other)| other == permission);

@@ -87,6 +87,8 @@ pub enum Refusal {
     Setting { name: &'static str, found: String, wanted: String },
     /// The run resumed a saved cluster, or its setup differs from the challenge's.
     OtherStart,
+    /// The student's script had other instructions, which would pass for moves.
+    OtherScript,
     /// The run ends before the challenge's setup is complete.
     EndsEarly,
     /// The run contains an action that the challenge's `allow` list does not permit.

@@ -1,5 +1,6 @@
-//! A figure in a share link: either a compressed script, or a recorded figure, which has captions
-//! followed by the payload of an ordinary link. Only earlier builds have made recorded figures.
+//! What a share link can carry besides a plain recording: a compressed script, a run of a
+//! challenge's script, or a recorded figure, which has captions followed by the payload of an
+//! ordinary link. Only earlier builds have made recorded figures.
 
 use serde::{Deserialize, Serialize};
 use types::{codec, release::OtherRelease, time::VirtualTime};
@@ -14,6 +15,9 @@ const MAGIC: &[u8] = b"RPf";
 const VERSION: u8 = b'g';
 /// The start of a script's payload. It is the next version, so that earlier builds say so.
 pub const SCRIPT_MAGIC: &[u8; 4] = b"RPfh";
+/// The byte after [`MAGIC`] in a run of a challenge's script. The hash of the script's instructions
+/// follows, and then the payload of an ordinary link.
+const SUBMISSION_VERSION: u8 = b'i';
 
 /// The maximum number of stages of a recorded figure.
 const MAX_STAGES: usize = 50;
@@ -35,26 +39,40 @@ pub struct SharedStage {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub struct LinkPayload {
     pub figure: Option<SharedFigure>,
+    /// See [`ScenarioFile::instructions_hash`](crate::scenario::ScenarioFile::instructions_hash).
+    pub instructions_hash: Option<u64>,
     pub recording: Vec<u8>,
 }
 
 impl LinkPayload {
-    /// Anything but a valid figure is taken for a recording, whose decoder reports the error.
+    /// The payload for `recording`, which a script with these instructions has set up.
+    #[must_use]
+    pub fn encode_submission(instructions_hash: u64, recording: &[u8]) -> Vec<u8> {
+        [MAGIC, &[SUBMISSION_VERSION], &instructions_hash.to_le_bytes(), recording].concat()
+    }
+
+    /// Anything invalid is taken for a recording, whose decoder reports the error.
     ///
     /// # Errors
     ///
     /// Fails if a newer release has made the figure.
     pub fn decode(bytes: &[u8]) -> Result<Self, OtherRelease> {
         if let Some([version, rest @ ..]) = bytes.strip_prefix(MAGIC) {
-            OtherRelease::check(*version, VERSION..=SCRIPT_MAGIC[3])?;
+            OtherRelease::check(*version, VERSION..=SUBMISSION_VERSION)?;
             if *version == VERSION
                 && let Ok((figure, recording)) = codec::decode::<(SharedFigure, Vec<u8>)>(rest)
                 && figure.is_valid()
             {
-                return Ok(Self { figure: Some(figure), recording });
+                return Ok(Self { figure: Some(figure), instructions_hash: None, recording });
+            }
+            if *version == SUBMISSION_VERSION
+                && let Some((hash, recording)) = rest.split_first_chunk()
+            {
+                let instructions_hash = Some(u64::from_le_bytes(*hash));
+                return Ok(Self { figure: None, instructions_hash, recording: recording.to_vec() });
             }
         }
-        Ok(Self { figure: None, recording: bytes.to_vec() })
+        Ok(Self { figure: None, instructions_hash: None, recording: bytes.to_vec() })
     }
 }
 
@@ -89,7 +107,7 @@ mod tests {
 
     #[test]
     fn later_version_is_from_newer_release() {
-        let bytes = [MAGIC, &[SCRIPT_MAGIC[3] + 1, 0]].concat();
+        let bytes = [MAGIC, &[SUBMISSION_VERSION + 1, 0]].concat();
         assert_eq!(LinkPayload::decode(&bytes), Err(OtherRelease::Newer));
     }
 }

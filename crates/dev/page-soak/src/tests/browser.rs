@@ -263,6 +263,7 @@ impl Browser {
             Effect::Store { key, value: Some(value) } => drop(self.tab.storage.insert(key, value)),
             Effect::Store { key, value: None } => drop(self.tab.storage.remove(&key)),
             Effect::PostToHost(message) => self.host_messages.push(message),
+            Effect::SendLinkToHost(_, link) => self.host_messages.push(link),
             Effect::Finder(question) => {
                 self.inputs.push_back(Input::Event(Event::Finder(Ok(SYMPTOMS.answer(&question)))));
             }

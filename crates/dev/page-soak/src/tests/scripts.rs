@@ -22,7 +22,7 @@ use frames::action::Action;
 use protocol::{
     figure::Panel,
     link::{decode_fragment, encode_fragment},
-    shared_figure::{SharedFigure, SharedStage},
+    shared_figure::{LinkPayload, SharedFigure, SharedStage},
 };
 use scenario::source;
 use types::{codec, id::StoreId, store::Command, time::VirtualTime};
@@ -227,6 +227,30 @@ fn only_the_author_has_the_solution() {
     assert!(student.page.session.is_challenge() && student.tab.url() != first_url);
     assert_eq!(selected_tab(&student), Some(Tab::Script));
     assert_eq!(EditorView::new(&open(&format!("embed=1{link}")).page), None);
+}
+
+#[test]
+fn link_of_a_challenge_names_the_instructions_that_ran() {
+    let hash_in = |link: &str| {
+        let payload = decode_fragment(&link[link.find('#').expect(link)..]).expect(link);
+        LinkPayload::decode(&payload.expect(link)).expect(link).instructions_hash
+    };
+    let original = scenario::parse_hosted_file(None, Some(CHALLENGE)).expect("valid");
+    let original = Some(original.instructions_hash);
+    let link = source::describe(CHALLENGE).link;
+    let mut embed = open(&format!("embed=1{link}"));
+    ask(&mut embed, "link");
+    assert_eq!(hash_in(&embed.host_messages.concat()), original);
+    let mut student = open(&link);
+    assert_eq!(hash_in(&share(&mut student, ShareMsg::CreateLink)), original);
+
+    student.send(Msg::Close);
+    edit(&mut student, r#""leads(S1)""#, r#""leads(S1)", "crash S3""#);
+    student.send(ScriptMsg::Run);
+    let edited = share(&mut student, ShareMsg::CreateLink);
+    assert!(hash_in(&edited).is_some() && hash_in(&edited) != original);
+    assert!(open(&edited).page.session.shows_recording());
+    assert_eq!(hash_in(&share(&mut open(""), ShareMsg::CreateLink)), None);
 }
 
 #[test]

@@ -2,6 +2,7 @@
 //! so they do not depend on the checker's own host.
 
 mod challenges;
+mod edits;
 mod guards;
 mod random_moves;
 mod rounds;

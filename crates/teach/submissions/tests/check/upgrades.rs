@@ -139,7 +139,7 @@ fn figure_is_checked_as_its_run() {
         challenge.check(&figure, &|| false)
     };
     assert!(matches!(check(&payload), LinkVerdict::Refused(Refusal::Setting { .. })));
-    payload[3] = teach_types::shared_figure::SCRIPT_MAGIC[3] + 1;
+    payload[3] = b'z';
     assert_eq!(
         check(&payload),
         LinkVerdict::Unchecked(Unchecked::OtherRelease(OtherRelease::Newer))

@@ -14,6 +14,7 @@ use crate::{
         request::{Context, Request, Requests},
         search::SearchMsg,
         settings::SettingsMsg,
+        share::is_making_figure,
         stage::{StageMsg, Tool, message::update_message, tool::apply_tool},
     },
     run::Source,
@@ -132,7 +133,13 @@ impl Model {
 
     fn close_top_layer(&mut self) {
         match top_layer(self) {
-            Some(Layer::Overlay) => self.page.overlay = None,
+            Some(Layer::Overlay) => {
+                self.page.overlay = None;
+                // Its result would be dropped, and other jobs would have to wait for it.
+                if is_making_figure(self) {
+                    self.page.session.cancel_jobs();
+                }
+            }
             Some(Layer::Tool) => self.request(StageMsg::SelectTool(Tool::Select)),
             Some(Layer::Presentation) => self.request(PresenterMsg::Leave),
             Some(Layer::Job) => self.page.session.cancel_jobs(),

@@ -31,6 +31,7 @@ fn challenge_file() -> ScenarioFile {
         caption: None,
         goal: Some("leads(S2)".to_owned()),
         challenge: None,
+        instructions_hash: 0,
         source: None,
         allowed: Some(vec![Permission::Crash]),
         script: Some(ScenarioScript {

@@ -26,6 +26,7 @@ fn page_with_challenge() -> Model {
     model.session.opening = crate::run::Opening::Ready;
     model.session.goal = Some(GOAL.to_owned());
     model.session.file = Some(Rc::new(ScenarioFile {
+        instructions_hash: 0,
         source: None,
         address: None,
         name: "two.toml".to_owned(),
@@ -171,4 +172,12 @@ fn win_can_be_submitted_from_another_moment() {
         matches!(message, ToConductor::Replay { job: ReplayJob::Share { is_live: true }, .. })
     };
     assert!(sent(&effects).iter().any(shares_present), "{effects:?}");
+}
+
+#[test]
+fn timers_are_called_slow_only_if_they_are() {
+    let mut model = page_with_challenge();
+    assert_eq!(view(&model).elections_label.as_str(), "challenge-elections");
+    crate::testing::frame_mut(&mut model).settings.election_ticks = 1_000;
+    assert_eq!(view(&model).elections_label.as_str(), "challenge-elections-slow");
 }

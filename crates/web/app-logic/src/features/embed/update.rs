@@ -84,7 +84,7 @@ impl Host {
                 requests.push(Effect::RejectHostRequest(id, PageNotice::Action(error)));
             }
             HostMsg::Encoded(id, result) => {
-                requests.push(match result.map(|run| encode_link(&run)) {
+                requests.push(match result.map(|run| encode_link(&run, session)) {
                     Ok(Some(link)) => Effect::SendLinkToHost(id, link),
                     Ok(None) => Effect::RejectHostRequest(id, PageNotice::TooLong),
                     Err(error) => Effect::RejectHostRequest(id, PageNotice::NoMoment(error)),

@@ -12,7 +12,7 @@ pub use crate::run::effect::Picture;
 use crate::{
     Page,
     features::{map::StageMode, script},
-    run::{SharedView, WaypointText},
+    run::{SharedView, WaypointText, queries::Purpose},
     text::{Message, variants::describe_action},
 };
 
@@ -57,6 +57,12 @@ impl Subject {
             _ => Self::Run { refusal },
         }
     }
+}
+
+/// Whether the dialog waits for the script of *Make a figure*.
+#[must_use]
+pub fn is_making_figure(page: &Page) -> bool {
+    page.session.queries.is_pending(&Purpose::Figure)
 }
 
 fn describe_refusal(refusal: &NoScript) -> Message {

@@ -5,6 +5,7 @@ use protocol::{
     ReplayError, ReplayJob,
     link::{MAX_LENGTH, encode_fragment},
     script::NoScript,
+    shared_figure::LinkPayload,
 };
 
 use crate::{
@@ -14,12 +15,19 @@ use crate::{
         script::{self, ScriptDraft},
         share::Share,
     },
-    run::{Session, effect::Picture, notices::PageNotice, queries::Purpose},
+    run::{Origin, Session, effect::Picture, notices::PageNotice, queries::Purpose},
 };
 
-/// The URL fragment that encodes a run, or `None` if it is too long.
-pub(crate) fn encode_link(run: &[u8]) -> Option<String> {
-    Some(encode_fragment(run)).filter(|link| link.len() <= MAX_LENGTH)
+/// The URL fragment that encodes the displayed `run`, or `None` if it is too long.
+pub(crate) fn encode_link(run: &[u8], session: &Session) -> Option<String> {
+    let is_scripted = matches!(session.origin, Origin::Script(_)) && !session.shows_recording();
+    let link = match &session.file {
+        Some(file) if is_scripted && session.is_challenge() => {
+            encode_fragment(&LinkPayload::encode_submission(file.instructions_hash, run))
+        }
+        _ => encode_fragment(run),
+    };
+    Some(link).filter(|link| link.len() <= MAX_LENGTH)
 }
 
 /// A request to share or export the displayed run.
@@ -48,6 +56,7 @@ impl Share {
         match msg {
             ShareMsg::CreateLink => self.open(false, context.session, requests),
             ShareMsg::LinkScript => self.open(true, context.session, requests),
+            ShareMsg::CreateFigure if context.session.queries.is_pending(&Purpose::Figure) => {}
             ShareMsg::CreateFigure => {
                 let is_whole = context.session.recording().is_some_and(|run| run.script.is_some());
                 requests
@@ -62,7 +71,8 @@ impl Share {
             ShareMsg::Picture(picture) => requests.push(Effect::Picture(picture)),
             // The user may have closed the dialog, or opened another one.
             ShareMsg::Encoded(_) | ShareMsg::JobsCanceled if !is_waiting => {}
-            ShareMsg::Encoded(result) => match result.map(|run| encode_link(&run)) {
+            ShareMsg::Encoded(result) => match result.map(|run| encode_link(&run, context.session))
+            {
                 Ok(Some(link)) => self.link = Some(link),
                 failure => {
                     requests.close_overlay();

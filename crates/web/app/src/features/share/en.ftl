@@ -7,6 +7,7 @@ share-iframe = If your page allows no scripts, as in Canvas, copy this instead:
 share-embed-title = { $name } in Raft Playground
 share-figure = Make a figure
 share-figure-more = A script with stages and captions, to edit, embed and print
+share-figure-wait = Writing the script…
 share-script-text = The link opens the figure or the challenge with all its stages and captions. Nothing is uploaded.
 share-script-too-long = This script is too long for a link. Download it, and put the file on your site.
 share-print-more = All stages as panels, as in a paper

@@ -3,8 +3,9 @@
 use app_logic::{
     Msg, Overlay,
     features::{
+        playback::PlayerMsg,
         script::{ScriptMsg, is_printable},
-        share::{ShareMsg, SharedMoment, Subject},
+        share::{ShareMsg, SharedMoment, Subject, is_making_figure},
     },
     text::Message,
 };
@@ -86,6 +87,8 @@ struct MakeFigureProps {
 fn MakeFigure(MakeFigureProps { refusal }: &MakeFigureProps) -> Html {
     let t = use_translation();
     let dispatch = use_dispatch();
+    let is_busy = *use_selector(is_making_figure);
+    let note = if is_busy { key!("share-figure-wait") } else { key!("share-figure-more") };
     html! {
         <>
             <div class="share__row">
@@ -93,7 +96,15 @@ fn MakeFigure(MakeFigureProps { refusal }: &MakeFigureProps) -> Html {
                     onclick={dispatch.on(ShareMsg::CreateFigure)}>
                     { t.t(key!("share-figure")) }
                 </Button>
-                <span class="muted">{ t.t(key!("share-figure-more")) }</span>
+                <span class="muted" role="status" data-testid="share-figure-status">
+                    { t.t(note) }
+                </span>
+                if is_busy {
+                    <Button small=true test_id="share-figure-cancel"
+                        onclick={dispatch.on(PlayerMsg::Cancel)}>
+                        { t.t(key!("job-cancel")) }
+                    </Button>
+                }
             </div>
             if let Some(refusal) = refusal {
                 <p role="alert" data-testid="share-no-script">{ t.translate(refusal) }</p>

@@ -7,6 +7,7 @@ share-iframe = 如果页面不允许脚本（例如 Canvas），请改用这段 
 share-embed-title = Raft Playground：{ $name }
 share-figure = 制作图解
 share-figure-more = 生成带阶段和说明的脚本，可编辑、嵌入和打印
+share-figure-wait = 正在生成脚本…
 share-script-text = 这个链接会打开图解或挑战，包括所有阶段和说明。不会上传任何内容。
 share-script-too-long = 脚本太长，链接放不下。请下载脚本，并把文件放到你的网站上。
 share-print-more = 像论文插图一样并排显示所有阶段
