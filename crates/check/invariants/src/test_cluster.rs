@@ -168,7 +168,7 @@ impl TestCluster {
     ) -> ObserveResult {
         self.report_raft_fact(
             store,
-            RaftFact::Appended { entries: entries.to_vec(), prefix_hash: hash },
+            RaftFact::Appended { entries: entries.into(), prefix_hash: hash },
         )
     }
 

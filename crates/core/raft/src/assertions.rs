@@ -8,17 +8,10 @@
 
 use types::raft::HardState;
 
-use crate::CORRECT;
 use crate::peer::Peer;
 use crate::progress::Progress;
 
 impl Peer {
-    /// Whether this peer has used only the correct rules since it started. Removing an injected bug
-    /// does not repair the state that the bug has damaged.
-    pub(crate) fn is_bug_free(&self) -> bool {
-        !self.had_injected_bug && std::ptr::eq(self.rules, &CORRECT)
-    }
-
     /// Asserts that this peer is the leader. `action` completes the sentence "it cannot ...".
     #[track_caller]
     pub(crate) fn assert_leader(&self, action: &str) {
@@ -33,7 +26,7 @@ impl Peer {
 
     /// Asserts the order of the indexes that the `log` module illustrates.
     pub(crate) fn assert_indexes_ordered(&self) {
-        if !self.is_bug_free() {
+        if !self.is_bug_free {
             return;
         }
         let log = &self.log;
@@ -72,14 +65,14 @@ impl Peer {
             current.term
         );
         let had_voted = previous.term == current.term && previous.vote.is_some();
-        if had_voted && self.is_bug_free() {
+        if had_voted && self.is_bug_free {
             assert_eq!(current.vote, previous.vote, "{} changed its vote", self.id);
         }
     }
 
     /// Asserts that a follower's match and next indexes are within the leader's log.
     pub(crate) fn assert_progress_within_log(&self, follower: &Progress) {
-        if !self.is_bug_free() {
+        if !self.is_bug_free {
             return;
         }
         assert!(
@@ -96,7 +89,7 @@ mod tests {
     use types::raft::{LogIndex, Term};
 
     use super::*;
-    use crate::{Config, Restored, Rules};
+    use crate::{CORRECT, Config, Restored, Rules};
 
     static BUGGY: Rules = Rules { is_own_vote_durable: |_, _| true, ..CORRECT };
 

@@ -41,7 +41,7 @@ impl Peer {
     }
 
     fn append_conf_change(&mut self, change: &ConfChange) -> LogPosition {
-        if self.is_bug_free() {
+        if self.is_bug_free {
             assert!(
                 self.applied >= self.pending_change,
                 "{} appends {change:?} with applied {} and a change pending at {}",

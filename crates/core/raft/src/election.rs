@@ -156,7 +156,7 @@ impl Peer {
             self.followers,
             self.transfer
         );
-        if self.is_bug_free() {
+        if self.is_bug_free {
             let id = self.id;
             assert_eq!(self.role, Role::Candidate, "{id} cannot win {}", self.term());
             assert_eq!(self.hard_state.vote, Some(id), "{id} cannot win {}", self.term());
@@ -243,7 +243,7 @@ impl Peer {
     }
 
     fn other_voters(&self) -> Vec<PeerId> {
-        let mut voters = self.membership.voters();
+        let mut voters = self.membership.voters().into_owned();
         voters.retain(|&voter| voter != self.id);
         voters
     }

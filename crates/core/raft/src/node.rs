@@ -134,15 +134,23 @@ impl RawNode {
 
     /// Like [`RawNode::ready`], but reuses the buffers of `ready`. Returns `false` and leaves
     /// `ready` unchanged if there is no work.
+    #[inline]
     pub fn ready_into(&mut self, ready: &mut Ready) -> bool {
-        if !self.has_ready() {
-            return false;
+        let has_ready = self.has_ready();
+        if has_ready {
+            self.fill_ready(ready);
         }
+        has_ready
+    }
+
+    fn fill_ready(&mut self, ready: &mut Ready) {
         let peer = &mut self.peer;
         if peer.reads.needs_heartbeat_round() {
             peer.send_heartbeat_round();
         }
-        peer.send_appends();
+        if peer.is_leader() {
+            peer.send_appends();
+        }
         peer.assert_indexes_ordered();
         peer.assert_hard_state_follows(&self.last_hard_state);
         self.number += 1;
@@ -169,7 +177,6 @@ impl RawNode {
         peer.reads.take_confirmed(&mut ready.reads);
         move_into(&mut peer.facts, &mut ready.facts);
         ready.committed = self.take_committed();
-        true
     }
 
     /// Notifies the peer that Ready `number` and all earlier ones are persisted.
@@ -385,7 +392,10 @@ impl RawNode {
     /// Whether [`RawNode::ready`] would return `Some`.
     #[must_use]
     pub fn has_ready(&self) -> bool {
-        self.has_state_to_write() || self.has_messages_to_send() || self.has_work_for_host()
+        self.has_work_for_host()
+            || self.has_state_to_write()
+            || self.has_messages_to_send()
+            || self.entries_to_apply().is_some()
     }
 
     fn has_state_to_write(&self) -> bool {
@@ -408,25 +418,26 @@ impl RawNode {
         !peer.facts.is_empty()
             || !peer.snapshots_wanted.is_empty()
             || peer.reads.has_confirmed_reads()
-            || self.max_apply_index() > peer.applying
     }
 
-    fn max_apply_index(&self) -> LogIndex {
-        let log = &self.peer.log;
+    /// The first and last index of the entries that the host can apply next.
+    fn entries_to_apply(&self) -> Option<(LogIndex, LogIndex)> {
+        let Peer { log, applying, hard_state, rules, .. } = &self.peer;
+        if *applying >= log.last_index() {
+            return None;
+        }
         // Only an injected bug can take the rule's result beyond the end of the log.
-        (self.peer.rules.max_apply_index)(self.peer.hard_state.commit, log.persisted())
-            .min(log.last_index())
+        let to = (rules.max_apply_index)(hard_state.commit, log.persisted()).min(log.last_index());
+        (to > *applying).then(|| (applying.next(), to))
     }
 
     fn take_committed(&mut self) -> Entries {
-        let from = self.peer.applying.next();
-        let to = self.max_apply_index();
-        if to < from {
+        let Some((from, to)) = self.entries_to_apply() else {
             return Entries::default();
-        }
+        };
         let limit = self.peer.config.limits.committed_bytes;
         let (committed, _) = self.peer.log.slice_within_limits(from, to, usize::MAX, limit);
-        if self.peer.is_bug_free() {
+        if self.peer.is_bug_free {
             let first = committed.first().map(|entry| entry.index);
             assert_eq!(first, Some(from), "{}: entries to apply up to {to}", self.peer.id);
         }
@@ -460,7 +471,7 @@ impl RawNode {
     /// The voters, sorted by ID. Includes both voter sets of a joint configuration.
     #[must_use]
     pub fn voters(&self) -> Vec<PeerId> {
-        self.peer.membership.voters()
+        self.peer.membership.voters().into_owned()
     }
 
     /// The target of the leadership transfer in progress, if any.

@@ -15,7 +15,7 @@ use crate::log::Log;
 use crate::membership::{Membership, VoterSets};
 use crate::progress::Progress;
 use crate::read::Reads;
-use crate::rules::{PersistCheck, Release, Rules, VoteLeaseCheck};
+use crate::rules::{CORRECT, PersistCheck, Release, Rules, VoteLeaseCheck};
 use crate::timer::{Timer, TimerMode};
 use crate::transfer::Transfer;
 use crate::writes::Writes;
@@ -76,9 +76,10 @@ pub(crate) struct Peer {
     pub(crate) facts: Vec<RaftFact>,
     #[serde(skip)]
     pub(crate) rules: &'static Rules,
-    /// Whether the peer ran with an injected bug before its rules were last replaced.
+    /// Whether this peer has used only the correct rules since it started. Removing an injected bug
+    /// does not repair the state that the bug has damaged.
     #[serde(skip)]
-    pub(crate) had_injected_bug: bool,
+    pub(crate) is_bug_free: bool,
     /// Scratch buffer for quorum calculations, reused to avoid allocations.
     #[serde(skip)]
     pub(crate) scratch: Vec<LogIndex>,
@@ -124,7 +125,7 @@ impl Peer {
             after_persist: Vec::new(),
             facts: Vec::new(),
             rules,
-            had_injected_bug: false,
+            is_bug_free: std::ptr::eq(rules, &CORRECT),
             scratch: Vec::new(),
             config,
         };
@@ -199,7 +200,7 @@ impl Peer {
     }
 
     pub(crate) fn set_rules(&mut self, rules: &'static Rules) {
-        self.had_injected_bug = !self.is_bug_free();
+        self.is_bug_free &= std::ptr::eq(rules, &CORRECT);
         self.rules = rules;
     }
 

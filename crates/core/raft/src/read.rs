@@ -176,7 +176,7 @@ impl Peer {
             self.confirm_read(from, id, index, |_| evidence);
         } else {
             let round = (self.rules.required_read_round)(self.reads.round);
-            if self.is_bug_free()
+            if self.is_bug_free
                 && let Some(newest) = self.reads.waiting.back()
             {
                 assert!(newest.round <= round, "a read of round {round} follows {newest:?}");

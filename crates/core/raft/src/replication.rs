@@ -52,7 +52,10 @@ impl Peer {
     pub(crate) fn append_as_leader(&mut self, kind: EntryKind, data: Bytes) -> LogPosition {
         self.assert_leader("append an entry");
         let position = self.log.push_leader_entry(self.hard_state.term, kind, data);
-        self.report_appended_entries(position.index);
+        self.report_fact(|peer| RaftFact::Appended {
+            entries: [EntryBrief { index: position.index, term: position.term, kind }].into(),
+            prefix_hash: peer.log.last_prefix_hash(),
+        });
         self.request_appends();
         position
     }
@@ -173,7 +176,7 @@ impl Peer {
             commit: self.hard_state.commit,
         });
         if let CommitVerdict::Advance { to } = verdict {
-            if self.is_bug_free() {
+            if self.is_bug_free {
                 // Paper, section 5.4.2.
                 assert_eq!(self.log.term(to), Some(self.term()), "{} commits {to}", self.id);
             }
@@ -339,7 +342,7 @@ impl Peer {
     }
 
     pub(crate) fn find_follower_position(&self, id: PeerId) -> Option<usize> {
-        self.followers.binary_search_by_key(&id, Progress::id).ok()
+        self.followers.iter().position(|follower| follower.id() == id)
     }
 
     /// Returns the highest match index or heartbeat round that a quorum has reached. `own` is this
@@ -391,7 +394,7 @@ impl Peer {
                     .unwrap_or_default()
             }
         };
-        self.membership.voters().into_iter().map(|voter| (voter, value_of(voter))).collect()
+        self.membership.voters().iter().map(|&voter| (voter, value_of(voter))).collect()
     }
 }
 
@@ -458,7 +461,7 @@ impl Peer {
             Splice::Append { from } => from,
             Splice::Replace { from } => {
                 let commit = self.hard_state.commit;
-                if self.is_bug_free() {
+                if self.is_bug_free {
                     assert!(from > commit, "{} deletes entry {from} with commit {commit}", self.id);
                 }
                 self.log.truncate_from(from);
@@ -473,9 +476,13 @@ impl Peer {
             self.id,
             prev.index
         );
-        let known = entries.partition_point(|entry| entry.index < from);
-        self.log.push_batch(entries.skip_first(known));
-        self.report_appended_entries(from);
+        let known = from.since(prev.index.next()) as usize;
+        let entries = entries.skip_first(known);
+        self.log.push_batch(entries.clone());
+        self.report_fact(|peer| RaftFact::Appended {
+            entries: entries.iter().map(EntryBrief::from).collect(),
+            prefix_hash: peer.log.last_prefix_hash(),
+        });
     }
 
     fn update_follower_commit(&mut self, leader_commit: LogIndex, end: LogIndex) {
@@ -485,7 +492,7 @@ impl Peer {
             to = leader_commit.min(last);
         }
         if to > self.hard_state.commit {
-            if self.is_bug_free() {
+            if self.is_bug_free {
                 assert!(to <= last, "{} commits {to}, but its log ends at {last}", self.id);
             }
             self.hard_state.commit = to;
@@ -508,13 +515,5 @@ impl Peer {
             last: self.log.last_index(),
             round,
         }
-    }
-
-    fn report_appended_entries(&mut self, from: LogIndex) {
-        self.report_fact(|peer| {
-            let last = peer.log.last_index();
-            let entries = peer.log.entries(from, last).map(EntryBrief::from).collect();
-            RaftFact::Appended { entries, prefix_hash: peer.prefix_hash(last) }
-        });
     }
 }

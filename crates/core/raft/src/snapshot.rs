@@ -174,7 +174,7 @@ impl Peer {
     fn restore(&mut self, snapshot: Box<Snapshot>) {
         let common_index = self.hard_state.commit;
         let Snapshot { last, prefix_hash, .. } = *snapshot;
-        if self.is_bug_free() {
+        if self.is_bug_free {
             assert!(
                 last.index > common_index,
                 "{} restores a snapshot at {last} with commit {common_index}",

@@ -245,6 +245,11 @@ impl Log {
         }
     }
 
+    /// The prefix hash of the whole log. Meaningless if tracing is disabled.
+    pub(crate) fn last_prefix_hash(&self) -> u64 {
+        self.hashes.back().copied().unwrap_or(self.truncated_hash)
+    }
+
     /// Returns the last entry at or before `index` whose term is at most `term`, or `truncated` if
     /// there is none. This lets the leader skip a whole term per rejected append (paper, end of
     /// section 5.3).
@@ -285,9 +290,7 @@ impl Log {
             return;
         };
         self.seal_tail();
-        for entry in &entries {
-            self.record_appended(entry);
-        }
+        self.record_appended(&entries);
         self.batches.push_back(Batch::new(first, entries));
     }
 
@@ -299,7 +302,7 @@ impl Log {
         data: Bytes,
     ) -> LogPosition {
         let entry = Entry { term, index: self.last_index().next(), kind, data };
-        self.record_appended(&entry);
+        self.record_appended(std::slice::from_ref(&entry));
         self.tail.push(entry);
         self.last
     }
@@ -342,24 +345,28 @@ impl Log {
         self.batches.clear();
     }
 
-    /// Records the term, position and hash of a newly appended entry.
-    fn record_appended(&mut self, entry: &Entry) {
-        assert!(
-            entry.index == self.last.index.next() && entry.term >= self.last.term,
-            "entry {} of {} cannot follow {}",
-            entry.index,
-            entry.term,
-            self.last
-        );
-        let position = entry.position();
+    /// Records the terms and hashes of newly appended entries, and the new end of the log.
+    fn record_appended(&mut self, entries: &[Entry]) {
+        for entry in entries {
+            assert!(
+                entry.index == self.last.index.next() && entry.term >= self.last.term,
+                "entry {} of {} cannot follow {}",
+                entry.index,
+                entry.term,
+                self.last
+            );
+            if self.terms.is_empty() || entry.term != self.last.term {
+                self.terms.push_back(entry.position());
+            }
+            self.last = entry.position();
+        }
         if self.is_tracing {
-            let before = self.hashes.back().copied().unwrap_or(self.truncated_hash);
-            self.hashes.push_back(extend_prefix_hash(before, entry));
+            let mut hash = self.last_prefix_hash();
+            for entry in entries {
+                hash = extend_prefix_hash(hash, entry);
+                self.hashes.push_back(hash);
+            }
         }
-        if self.terms.is_empty() || entry.term != self.last.term {
-            self.terms.push_back(position);
-        }
-        self.last = position;
     }
 
     /// Deletes all entries at or after `from`.

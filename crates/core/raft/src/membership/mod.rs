@@ -5,6 +5,8 @@
 //! elected in one term even though peers apply the change at different times. This holds only if at
 //! most one change is in progress.
 
+use std::borrow::Cow;
+
 use serde::Serialize;
 use types::id::PeerId;
 use types::raft::{ConfChange, ConfState, SingleChange, Transition};
@@ -91,11 +93,14 @@ impl Membership {
     }
 
     /// The voters of both sets, sorted.
-    pub(crate) fn voters(&self) -> Vec<PeerId> {
+    pub(crate) fn voters(&self) -> Cow<'_, [PeerId]> {
+        if !self.is_joint() {
+            return Cow::Borrowed(&self.state.voters);
+        }
         let mut voters = [&self.state.voters[..], &self.state.outgoing].concat();
         voters.sort();
         voters.dedup();
-        voters
+        Cow::Owned(voters)
     }
 
     /// Returns the membership after applying `change`, or an error if the change is invalid.

@@ -80,7 +80,8 @@ fn promotion_and_demotion_are_single_changes() {
     let voter = learner.with_change(&ConfChange::single(add_voter(3))).expect("change failed");
     assert_eq!(voter.state(), &ConfState::from_voters(peer_ids(&[1, 2, 3])));
     let back = voter.with_change(&ConfChange::single(add_learner(2))).expect("change failed");
-    assert_eq!((back.voters(), back.state().learners.clone()), (peer_ids(&[1, 3]), peer_ids(&[2])));
+    assert_eq!(back.voters(), peer_ids(&[1, 3]));
+    assert_eq!(back.state().learners, peer_ids(&[2]));
 }
 
 #[test]

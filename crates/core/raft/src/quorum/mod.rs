@@ -24,7 +24,7 @@ pub const fn majority(voters: usize) -> usize {
 /// ```
 #[must_use]
 pub fn quorum_index<T: Copy + Ord + Default>(values: &mut [T]) -> T {
-    values.sort_by(|a, b| b.cmp(a));
+    values.sort_unstable_by(|a, b| b.cmp(a));
     values.get(majority(values.len()) - 1).copied().unwrap_or_default()
 }
 

@@ -104,7 +104,10 @@ fn candidate_reports_each_received_vote() {
                 term: term(1),
                 reason: RoleReason::Won,
             },
-            RaftFact::Appended { entries: vec![entry_brief(1, 1, EntryKind::NoOp)], prefix_hash },
+            RaftFact::Appended {
+                entries: [entry_brief(1, 1, EntryKind::NoOp)].into(),
+                prefix_hash
+            },
             RaftFact::Durable { to: index(1) },
         ]
     );
@@ -227,7 +230,10 @@ fn follower_reports_truncation_append_and_commit_facts() {
                 reason: RoleReason::HigherTerm,
             },
             RaftFact::ConflictsDeleted { from: index(2) },
-            RaftFact::Appended { entries: vec![entry_brief(2, 3, EntryKind::Normal)], prefix_hash },
+            RaftFact::Appended {
+                entries: [entry_brief(2, 3, EntryKind::Normal)].into(),
+                prefix_hash
+            },
             RaftFact::Committed {
                 to: index(2),
                 prefix_hash,
@@ -236,6 +242,20 @@ fn follower_reports_truncation_append_and_commit_facts() {
             RaftFact::Durable { to: index(2) },
         ]
     );
+}
+
+#[test]
+fn overlapping_append_reports_only_new_entries() {
+    let mut node = new_node(1, 3, restored_log(&[1, 2]));
+    drain_facts(&mut node);
+    let body = append(position(1, 1), vec![entry(2, 2), entry(3, 2), entry(4, 2)], 0);
+    node.step(message(2, 1, 2, body)).expect("step failed");
+    let appended = RaftFact::Appended {
+        entries: [3, 4].map(|at| entry_brief(at, 2, EntryKind::Normal)).into(),
+        prefix_hash: prefix_hash_at(&node, 4),
+    };
+    let reported = drain_facts(&mut node);
+    assert!(reported.contains(&appended), "{reported:?}");
 }
 
 #[test]

@@ -1,6 +1,7 @@
 //! Facts: records of what a peer did and why. They feed the invariant checkers and the UI.
 
 use serde::{Deserialize, Serialize};
+use smallvec::SmallVec;
 
 use super::{ConfState, EntryBrief, LogIndex, LogPosition, ReadId, Role, Term};
 use crate::id::PeerId;
@@ -76,7 +77,8 @@ pub enum RaftFact {
     },
     /// Entries were added to the end of the log.
     Appended {
-        entries: Vec<EntryBrief>,
+        /// A leader reports each proposal separately, so one entry needs no allocation.
+        entries: SmallVec<EntryBrief, 1>,
         /// The hash of the log up to and including the last appended entry.
         prefix_hash: u64,
     },

@@ -502,7 +502,7 @@ mod tests {
             refused(AppendRefusal::StaleTerm { term: TERM, own: TERM }),
             refused(AppendRefusal::Mismatch { prev: POSITION, own: POSITION }),
             RaftFact::Durable { to: INDEX },
-            RaftFact::Appended { entries: vec![brief], prefix_hash: 0 },
+            RaftFact::Appended { entries: [brief].into(), prefix_hash: 0 },
             committed(CommitEvidence::Restart),
             committed(CommitEvidence::Vote { from: PEER, committed: POSITION }),
             committed(CommitEvidence::Leader { leader_commit: INDEX, matched: INDEX }),
