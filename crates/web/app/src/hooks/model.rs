@@ -24,35 +24,31 @@ where
     F: Fn(&Page) -> T + 'static,
 {
     let shared = use_shared_model();
-    let trigger = use_force_update();
     let value = Rc::new(shared.read(|model| select(model)));
+    let rendered = Rc::clone(&value);
+    use_subscription(shared, Box::new(move |page| select(page) != *rendered));
+    value
+}
 
-    let rendered = use_mut_ref(|| None);
-    rendered.replace(Some(Selection { select, value: Rc::clone(&value) }));
+/// Whether a component would now select another value than in its latest render.
+type IsStale = Box<dyn Fn(&Page) -> bool>;
+
+/// The part of [`use_selector`] that is not generic, so that it is not compiled for each selector.
+#[hook]
+fn use_subscription(shared: SharedModel, is_stale: IsStale) {
+    let trigger = use_force_update();
+    let latest = use_mut_ref(|| None);
+    latest.replace(Some(is_stale));
 
     // An effect would subscribe too late, and miss a change right after the first render.
     use_memo((), |()| {
         shared.clone().subscribe(move || {
-            let is_stale =
-                |selection: &Selection<T, F>| shared.read(|model| selection.is_stale(model));
-            if rendered.borrow().as_ref().is_some_and(is_stale) {
+            let check = |is_stale: &IsStale| shared.read(|model| is_stale(model));
+            if latest.borrow().as_ref().is_some_and(check) {
                 trigger.force_update();
             }
         })
     });
-    value
-}
-
-/// The selector of a component's latest render, and its result.
-struct Selection<T, F> {
-    select: F,
-    value: Rc<T>,
-}
-
-impl<T: PartialEq, F: Fn(&Page) -> T> Selection<T, F> {
-    fn is_stale(&self, page: &Page) -> bool {
-        (self.select)(page) != *self.value
-    }
 }
 
 /// Sends messages to the model's update function.
