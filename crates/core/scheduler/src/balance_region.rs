@@ -3,6 +3,7 @@
 use types::{
     id::{RegionId, StoreId},
     scheduler::OperatorReason,
+    sort::SharedSort,
 };
 
 use crate::{
@@ -72,7 +73,7 @@ fn store_loads(ctx: &PlanContext<'_>, operators: &Operators) -> Vec<StoreLoad> {
             loads.push(StoreLoad { size: size.saturating_sub(outgoing), store: store.id });
         }
     }
-    loads.sort();
+    loads.sort_shared();
     loads
 }
 

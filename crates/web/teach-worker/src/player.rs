@@ -12,7 +12,7 @@ use protocol::{
     lesson::{Answer, LessonView, Press, Progress, StepState, Task},
 };
 use scenario::{LessonFile, LessonStep, ReadError, TaskScript};
-use types::id::RegionId;
+use types::{id::RegionId, sort::SharedSort};
 
 /// The region that scripts refer to. The reader may have selected another one.
 const SCRIPT_REGION: RegionId = RegionId::new(1);
@@ -294,9 +294,9 @@ impl LessonPlayer {
 fn normalize(mut action: Action) -> Action {
     if let Action::Partition { groups } = &mut action {
         for group in groups.iter_mut() {
-            group.sort();
+            group.sort_shared();
         }
-        groups.sort();
+        groups.sort_shared();
     }
     action
 }

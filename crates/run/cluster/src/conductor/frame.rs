@@ -6,6 +6,7 @@ use frames::{
 };
 use types::{
     id::{OperationId, RegionId, StoreId},
+    sort::SharedSort,
     store::RequestId,
     verdict::{Checks, Violation},
 };
@@ -191,7 +192,7 @@ impl Conductor {
         });
         let held = self.network.held_messages().map(|flight| flight.frame.clone());
         let mut messages: Vec<MessageFrame> = scheduled.chain(held).collect();
-        messages.sort_by_key(|message| (message.id, message.duplicate));
+        messages.sort_shared_by_key(|message| (message.id, message.duplicate));
         messages
     }
 

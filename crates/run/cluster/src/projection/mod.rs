@@ -30,6 +30,7 @@ use types::{
         VoteVerdict,
     },
     scheduler::RegionHeartbeat,
+    sort::SharedSort,
     sorted::{SortedMap, SortedSet},
     store::{Region, RegionEpoch},
     time::{StoreClock, VirtualTime},
@@ -304,7 +305,7 @@ impl Projection {
             ..self.summarize_region(view)
         };
         let mut frames: Vec<RegionFrame> = self.current_views().map(frame).collect();
-        frames.sort_by(|a, b| a.region.start.cmp(&b.region.start));
+        frames.sort_shared_by(|a, b| a.region.start.cmp(&b.region.start));
         frames
     }
 
@@ -788,7 +789,7 @@ impl PeerProjection {
                 if let Some(voter) = store(voter) {
                     frame.votes.retain(|(entry, _)| *entry != voter);
                     frame.votes.push((voter, *granted));
-                    frame.votes.sort();
+                    frame.votes.sort_shared();
                 }
             }
             RaftFact::Appended { entries, .. } => append_entries(frame, entries),
@@ -799,7 +800,7 @@ impl PeerProjection {
                 if let Some(store) = store(peer) {
                     frame.progress.retain(|(entry, ..)| *entry != store);
                     frame.progress.push((store, *matched, *next));
-                    frame.progress.sort();
+                    frame.progress.sort_shared();
                 }
             }
             RaftFact::SnapshotRestored { last, .. } => {

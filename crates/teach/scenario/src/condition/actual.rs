@@ -6,6 +6,7 @@ use teach_types::script::ConditionPart;
 use types::{
     id::StoreId,
     raft::Role,
+    sort::SharedSort,
     store::{Command, CommandResult},
 };
 
@@ -103,7 +104,7 @@ fn actual(predicate: &Predicate, text: &str, frame: &Frame) -> Option<String> {
 /// Formats stores in ascending order, as `S1 S2` or `none`.
 pub(crate) fn list_stores(stores: impl IntoIterator<Item = StoreId>) -> String {
     let mut stores: Vec<StoreId> = stores.into_iter().collect();
-    stores.sort();
+    stores.sort_shared();
     let names: Vec<String> = stores.iter().map(StoreId::to_string).collect();
     if names.is_empty() { "none".to_owned() } else { names.join(" ") }
 }

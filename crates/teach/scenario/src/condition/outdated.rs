@@ -5,6 +5,7 @@ use strum::VariantNames;
 use types::{
     id::{RegionId, StoreId},
     refusal::Attempt,
+    sort::SharedSort,
     store::{RegionEpoch, ReplyError},
 };
 
@@ -108,7 +109,7 @@ pub(super) fn describe_refusals(frame: &Frame) -> Option<String> {
             refusals.push(format!("refused({}) = {}", attempt.store, <&str>::from(error)));
         }
     }
-    refusals.sort();
+    refusals.sort_shared();
     refusals.dedup();
     if refusals.is_empty() { describe_operation(latest) } else { Some(refusals.join("; ")) }
 }

@@ -10,6 +10,7 @@ use strum::EnumString;
 use types::{
     id::{RegionId, StoreId},
     raft::{MessageKind, Role},
+    sort::SharedSort,
     store::{Command, CommandResult, ReplyError},
     verdict::{HistoryVerdict, Invariant},
 };
@@ -324,9 +325,9 @@ pub(super) fn match_index(frame: &Frame, leader: StoreId, follower: StoreId) -> 
 /// Normalizes a partition, so that equal partitions compare as equal.
 pub(super) fn sort_partition_groups(mut groups: Vec<Vec<StoreId>>) -> Vec<Vec<StoreId>> {
     for group in &mut groups {
-        group.sort();
+        group.sort_shared();
     }
-    groups.sort();
+    groups.sort_shared();
     groups
 }
 

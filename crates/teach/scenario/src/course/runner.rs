@@ -13,6 +13,7 @@ use types::{
     raft::Preset,
     scheduler::OperatorRequest,
     settings::Settings,
+    sort::SharedSort,
     store::{Command, CommandResult},
     time::{US_PER_MS, VirtualTime},
     view::PeerView,
@@ -300,7 +301,7 @@ impl Runner {
     pub(super) fn leaders(&mut self) -> Vec<StoreFrame> {
         let mut leaders = self.frame().stores;
         leaders.retain(|store| is_leading(store) && !self.isolated.contains(&store.id));
-        leaders.sort_by_key(|store| store.term);
+        leaders.sort_shared_by_key(|store| store.term);
         leaders
     }
 

@@ -2,7 +2,7 @@
 
 use i18n::{Key, key, message};
 use protocol::{ClusterName, OpenError, ToConductor, storage::StoredCluster};
-use types::release::OtherRelease;
+use types::{release::OtherRelease, sort::SharedSort};
 
 use crate::{
     Msg, Page,
@@ -75,7 +75,7 @@ impl ClusterRow {
             return Vec::new();
         };
         let mut rows: Vec<Self> = list.iter().map(|stored| Self::new(stored, page)).collect();
-        rows.sort_unstable_by_key(|row| {
+        rows.sort_shared_by_key(|row| {
             let name = String::from(row.name.without_engine());
             let stem = name.trim_end_matches(|ch: char| ch.is_ascii_digit()).to_owned();
             (stem, name.len(), row.name.clone())

@@ -11,6 +11,7 @@ use types::{
     data::{DataKey, MAX_SUMMARY_PAIRS},
     id::{RegionId, StoreId},
     raft::{LogIndex, MessageKind, Role},
+    sort::SharedSort,
     store::{Region, RegionEpoch},
 };
 
@@ -42,7 +43,7 @@ impl Projection {
         }
         let start = |replica: &ReplicaFrame| Some(replica.own_region.as_ref()?.start.clone());
         replicas.retain(|replica| replica.own_region.is_some());
-        replicas.sort_by_key(start);
+        replicas.sort_shared_by_key(start);
         replicas
     }
 
@@ -182,7 +183,7 @@ impl Projection {
         }
         let mut replicas: Vec<(&ReplicaFrame, Vec<&ReplicaData>)> =
             frames.iter().filter_map(|frame| Some((frame, self.holders(region, frame)?))).collect();
-        replicas.sort_by_key(|(frame, _)| std::cmp::Reverse(frame.applied));
+        replicas.sort_shared_by_key(|(frame, _)| std::cmp::Reverse(frame.applied));
         let by_progress: Vec<&ReplicaData> =
             replicas.iter().flat_map(|(_, holders)| holders.iter().copied()).collect();
 
@@ -197,7 +198,7 @@ impl Projection {
                 DataRow { store: frame.store, values: table.keys.iter().map(value).collect() }
             })
             .collect();
-        table.rows.sort_by_key(|row| row.store);
+        table.rows.sort_shared_by_key(|row| row.store);
         Some(table)
     }
 

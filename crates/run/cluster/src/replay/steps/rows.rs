@@ -12,6 +12,7 @@ use types::{
     disk::{DiskWrite, Row, RowKey, RowOp, RowValue, Table},
     id::RegionId,
     raft::{Entry, LogIndex, LogPosition},
+    sort::SharedSort,
     sorted::{SortedMap, SortedSet},
     store::Request,
     view::RowView,
@@ -216,7 +217,7 @@ fn touched_keys(write: &DiskWrite, disk: &MemoryDisk) -> SortedSet<RowKey> {
             RowOp::DeleteRange { .. } => {}
         }
     }
-    keys.sort();
+    keys.sort_shared();
     keys.into_iter().collect()
 }
 

@@ -5,7 +5,7 @@ use frames::{
     SchedulerCommandKind, steps::Subject,
 };
 use i18n::{key, message};
-use types::id::StoreId;
+use types::{id::StoreId, sort::SharedSort};
 
 use super::{
     Caption, NEWS_US, Offer, report::Report, result::describe_split, snapshot, store_message,
@@ -120,7 +120,7 @@ fn describe(event: &RegionEvent, frame: &Frame) -> Option<Caption> {
         {
             let mut stores: Vec<StoreId> =
                 frame.region.peers.iter().map(|peer| peer.store).collect();
-            stores.sort();
+            stores.sort_shared();
             let members =
                 message!(about(key!("caption-members")), stores = join_stores(&stores, ", "));
             Caption::new(about(key!("caption-members-changed"))).detail(members)

@@ -7,6 +7,7 @@ use types::{
     id::StoreId,
     quorum::majority,
     raft::{LogIndex, Role},
+    sort::SharedSort,
 };
 
 use super::{Field, field::mark_changes, selected_store};
@@ -156,7 +157,7 @@ fn followers(page: &Page, leader: &StoreFrame) -> PeerList {
     stores.extend(
         leader.progress.iter().map(|(id, ..)| *id).filter(|id| page.cluster().is_member(*id)),
     );
-    stores.sort();
+    stores.sort_shared();
     stores.dedup();
     stores.retain(|store| *store != leader.id);
     PeerList {

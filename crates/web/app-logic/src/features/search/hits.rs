@@ -5,6 +5,7 @@ use std::collections::HashSet;
 use i18n::{Key, key};
 use protocol::{BUILT_IN_SCENARIOS, OtherRun};
 use symptoms::{Answer, Found, MatchQuality};
+use types::sort::SharedSort;
 
 use super::{SearchMsg, TextHits, Words, command_score, is_test_output, match_score};
 use crate::{
@@ -148,7 +149,7 @@ impl Query<'_> {
     /// The commands of the selected store come first, so they win ties.
     fn all_commands(&self) -> Vec<Command> {
         let mut stores = self.page.cluster().stores();
-        stores.sort_by_key(|store| Some(*store) != self.page.session.selected());
+        stores.sort_shared_by_key(|store| Some(*store) != self.page.session.selected());
         let mut commands = all_commands(&stores);
         commands.retain(|command| *command != commands::SEARCH.command());
         commands

@@ -7,6 +7,7 @@ use protocol::lesson::{Entry, Passage, PassageKind};
 use types::{
     raft::Preset,
     settings::{SettingSpec, TABLE},
+    sort::SharedSort,
 };
 
 use super::{
@@ -51,7 +52,7 @@ impl TextHits {
             let query = TextQuery::new(page, locale, other);
             ranked.extend(query.lessons().chain(query.terms()).chain(query.settings()));
         }
-        ranked.sort_by_key(|found| found.rank);
+        ranked.sort_shared_by_key(|found| found.rank);
         let mut hits = Self::default();
         for RankedHit { hit, rank } in ranked {
             match rank {

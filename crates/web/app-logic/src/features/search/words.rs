@@ -2,6 +2,8 @@
 
 use std::ops::Range;
 
+use types::sort::SharedSort;
+
 /// Words that only turn a subject into a question or a sentence.
 const ENGLISH_FILLERS: [&str; 12] =
     ["a", "an", "the", "is", "are", "of", "do", "does", "what", "how", "why", "when"];
@@ -41,7 +43,7 @@ impl Words {
     #[must_use]
     pub fn find(&self, text: &str) -> Vec<Range<usize>> {
         let mut ranges: Vec<_> = self.0.iter().flat_map(|word| word.find(text)).collect();
-        ranges.sort_by_key(|range| range.start);
+        ranges.sort_shared_by_key(|range| range.start);
         ranges.dedup_by(|next, previous| {
             let overlaps = next.start <= previous.end;
             if overlaps {

@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 
-use types::id::StoreId;
+use types::{id::StoreId, sort::SharedSort};
 
 use super::{
     actors::Actor,
@@ -264,7 +264,7 @@ pub fn runs(layout: &Layout, stores: &[StoreId]) -> Vec<Vec<Point>> {
 /// A line around each group of neighbors. The largest group needs none, as it is what remains.
 fn cut_lines(layout: &Layout, groups: &[Group]) -> Vec<Vec<Point>> {
     let mut by_size: Vec<&Group> = groups.iter().collect();
-    by_size.sort_by_key(|group| group.stores.len());
+    by_size.sort_shared_by_key(|group| group.stores.len());
     by_size.pop();
     by_size
         .into_iter()

@@ -10,6 +10,7 @@ use protocol::{OtherRun, ReplayJob, Run, lesson::Inside};
 use types::{
     id::StoreId,
     raft::LogPosition,
+    sort::SharedSort,
     store::{AdminCommand, ReplyError},
 };
 
@@ -240,7 +241,7 @@ impl OpenSubject {
         };
         // A store may still be catching up when the request ends.
         let mut steps: Vec<&Step> = branch.steps.iter().chain(&branch.ending).collect();
-        steps.sort_by_key(|step| (step.moment.event, step.moment.at));
+        steps.sort_shared_by_key(|step| (step.moment.event, step.moment.at));
         let waypoints = steps.into_iter().map(|step| {
             let text = WaypointText::Step { title: title(step), note: describe_step(step).note };
             Waypoint::of_step(step, text)

@@ -3,6 +3,7 @@
 
 use frames::{action::Action, permission::Permission};
 use i18n::key;
+use types::sort::SharedSort;
 
 use crate::{
     Msg, Overlay,
@@ -65,7 +66,7 @@ pub static ONE_WAY_LINK: LinkCommand = LinkCommand {
         if links.len() == cluster.blocked_links().len() {
             return Err(DisabledReason::LinkUnchanged);
         }
-        links.sort();
+        links.sort_shared();
         Ok(Msg::Act(Action::Block { links }))
     })
 };
