@@ -80,6 +80,9 @@ pub struct ScenarioScript {
 impl ScenarioScript {
     /// Reads the settings and scripts of a built-in scenario, or returns `None` if `text` is not
     /// one. The script lines are not validated, because that needs the engine.
+    ///
+    /// Unlike those of an instructor's file, the lines stay as they are written. Readers' moves are
+    /// saved under their hash.
     #[must_use]
     pub fn parse(text: &str) -> Option<Self> {
         #[derive(Deserialize)]

@@ -5,7 +5,7 @@ use std::rc::Rc;
 use frames::{Frame, RegionFrame};
 use protocol::{
     DiskKind, FromConductor, Goal, OtherRun, Overview, ReplayJob, ReplayResult, RequestId, Run,
-    ToConductor,
+    ToConductor, lesson::FromLesson, scenario::ScenarioScript,
 };
 
 use crate::{
@@ -33,6 +33,12 @@ pub(crate) fn receive_frame(model: &mut Model, frame: Frame) -> Vec<Effect> {
 /// The conductor's worker has started.
 pub(crate) fn receive_hello(model: &mut Model) -> Vec<Effect> {
     receive(model, FromConductor::Hello)
+}
+
+/// The lesson worker has parsed `text`, the file of a built-in figure.
+pub(crate) fn receive_built_in(model: &mut Model, text: &str) -> Vec<Effect> {
+    let script = ScenarioScript::parse(text).expect("a valid script");
+    model.update(Event::Lesson(FromLesson::BuiltIn(Box::new(script))), 0.0)
 }
 
 /// The conductor has created the cluster that the URL names.

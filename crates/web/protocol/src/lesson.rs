@@ -13,7 +13,11 @@ pub use teach_types::lesson::{
     Task, Text, identifiers,
 };
 
-use crate::{RequestId, ScriptFailure, course::CourseTest, scenario::ScenarioFile};
+use crate::{
+    RequestId, ScriptFailure,
+    course::CourseTest,
+    scenario::{ScenarioFile, ScenarioScript},
+};
 
 /// A message from the page to the lesson worker.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
@@ -34,6 +38,8 @@ pub enum ToLesson {
         /// The content of the file, or `None` if loading failed.
         text: Option<String>,
     },
+    /// Parses a built-in figure from the content of its file.
+    ReadBuiltIn(String),
     /// Parses the list of lessons from the content of `scenarios/index.toml`.
     List(String),
     /// Extracts the text of a built-in lesson, for search.
@@ -111,6 +117,8 @@ pub enum FromLesson {
     Refused(String),
     /// The scenario parsed in response to [`ToLesson::Read`].
     File(Box<ScenarioFile>),
+    /// The script in response to [`ToLesson::ReadBuiltIn`].
+    BuiltIn(Box<ScenarioScript>),
     /// The list of all lessons.
     Index(Index),
     /// The text of the lesson with this ID.

@@ -1,6 +1,9 @@
 //! Plays a lesson, and parses scenario files for the page.
 
-use protocol::lesson::{FromLesson, ToLesson};
+use protocol::{
+    lesson::{FromLesson, ToLesson},
+    scenario::ScenarioScript,
+};
 use scenario::{LessonFile, ReadError};
 use types::codec::{self, DecodeError};
 
@@ -16,6 +19,8 @@ const PAGE: port::Server<ToLesson, FromLesson> = port::Server::NEW;
 enum MessageError {
     #[error(transparent)]
     File(#[from] ReadError),
+    #[error("cannot read the scenario file")]
+    BuiltIn,
     #[error("scenarios/index.toml: {0}")]
     Index(#[from] toml::de::Error),
     #[error("cannot decode a message from the conductor ({0}); reload the page")]
@@ -53,6 +58,10 @@ impl LessonWorker {
             ToLesson::Read { address, text } => {
                 let file = scenario::parse_hosted_file(address.as_deref(), text.as_deref())?;
                 vec![FromLesson::File(Box::new(file))]
+            }
+            ToLesson::ReadBuiltIn(text) => {
+                let script = ScenarioScript::parse(&text).ok_or(MessageError::BuiltIn)?;
+                vec![FromLesson::BuiltIn(Box::new(script))]
             }
             ToLesson::List(text) => vec![FromLesson::Index(toml::from_str(&text)?)],
             ToLesson::Passages { id, text } => {
@@ -97,4 +106,26 @@ fn to_responses(reactions: Vec<Reaction>) -> Vec<FromLesson> {
             Reaction::Send(message) => FromLesson::Conductor(codec::encode(&message)),
         })
         .collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    fn read_built_in(text: &str) -> Vec<FromLesson> {
+        LessonWorker::default().respond(ToLesson::ReadBuiltIn(text.to_owned()))
+    }
+
+    /// Readers' moves are saved under the hash of these lines.
+    #[test]
+    fn built_in_figure_keeps_its_lines_as_written() {
+        let responses = read_built_in("before = ['run 1 s']");
+        let [FromLesson::BuiltIn(script)] = &responses[..] else { panic!("{responses:?}") };
+        assert_eq!(script.lines, ["run 1 s"]);
+    }
+
+    #[test]
+    fn missing_built_in_figure_is_refused() {
+        assert!(matches!(read_built_in("")[..], [FromLesson::Refused(_)]));
+    }
 }

@@ -317,7 +317,7 @@ impl Browser {
             }
             Effect::FetchScenario(id) => {
                 let text = fetch(&format!("scenarios/figures/{id}.toml"));
-                self.inputs.push_back(Input::Event(Event::Scenario(text)));
+                self.inputs.push_back(Input::ToLesson(ToLesson::ReadBuiltIn(text)));
             }
             Effect::FetchRecording(url) => {
                 let result =

@@ -32,8 +32,6 @@ pub enum Event {
     Finder(Result<Answer, WorkerError>),
     /// A message from the lesson worker.
     Lesson(FromLesson),
-    /// The content of a scenario file. Empty if loading failed.
-    Scenario(String),
     /// The recording named in the URL, or why it could not be fetched.
     Recording(Result<Vec<u8>, FetchError>),
     /// A message from the host page, or from the embed itself.

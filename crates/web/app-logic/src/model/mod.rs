@@ -133,7 +133,6 @@ impl Model {
             Event::Finder(answer) => self.request(FinderMsg::Answered(Box::new(answer))),
             Event::Lesson(message) => self.on_lesson_message(message),
             Event::Host(message) => self.request(HostMsg::Request(message)),
-            Event::Scenario(text) => opening::on_scenario(session, &text),
             Event::Recording(result) => opening::on_recording(session, result),
             Event::AdvancePlayback => session.advance_playback(*real_ms),
             Event::Playhead => self.display_reached_frames(),

@@ -43,7 +43,10 @@ impl Model {
             }
             FromLesson::Goal(result) => self.request(ChallengeMsg::Observed(result)),
             FromLesson::File(file) if expects_file => self.on_file_read(Ok(*file)),
-            FromLesson::File(_) => {}
+            FromLesson::BuiltIn(script) if expects_file => {
+                opening::on_scenario(&mut self.page.session, *script);
+            }
+            FromLesson::File(_) | FromLesson::BuiltIn(_) => {}
             FromLesson::Refused(reason) if expects_file => self.on_file_read(Err(reason)),
             FromLesson::Refused(reason) => {
                 self.request(LessonMsg::Failed(reason));

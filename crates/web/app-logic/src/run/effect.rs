@@ -48,7 +48,7 @@ pub enum Effect {
     FetchTests,
     /// Fetch the lesson with this id or URL, and continue it from this progress.
     FetchLesson(String, Progress),
-    /// Fetch the scenario with this id.
+    /// Fetch the built-in figure with this ID for the lesson worker.
     FetchScenario(String),
     /// Fetch a custom file from this URL for the lesson worker.
     FetchFile(String),

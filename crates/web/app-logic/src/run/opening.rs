@@ -258,7 +258,7 @@ pub(crate) fn open(session: &mut Session, take_over: bool) {
     }
     let recording = match (&session.resumed, &session.origin) {
         (_, Origin::Download(fetch)) => {
-            if matches!(fetch, Effect::FetchFile(_)) {
+            if matches!(fetch, Effect::FetchFile(_) | Effect::FetchScenario(_)) {
                 session.queries.add(Purpose::File);
             }
             session.opening = Opening::Fetching;
@@ -324,15 +324,11 @@ pub(crate) fn on_file(session: &mut Session, file: Option<ScenarioFile>) {
     open(session, false);
 }
 
-/// Opens an embed's cluster with the built-in scenario in `text`.
-pub(crate) fn on_scenario(session: &mut Session, text: &str) {
-    if let Some(script) = ScenarioScript::parse(text) {
-        session.address.settings = script.settings;
-        session.origin = Origin::Script(script);
-    } else {
-        session.origin = Origin::Cluster;
-        session.notify(PageNotice::Host("cannot read the scenario file".to_owned()));
-    }
+/// Opens an embed's cluster with the script of a built-in figure.
+pub(crate) fn on_scenario(session: &mut Session, script: ScenarioScript) {
+    session.queries.discard(&Purpose::File);
+    session.address.settings = script.settings;
+    session.origin = Origin::Script(script);
     open(session, false);
 }
 

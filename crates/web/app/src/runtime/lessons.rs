@@ -45,6 +45,13 @@ impl Runtime {
         });
     }
 
+    pub(super) fn fetch_figure(&self, id: String) {
+        self.spawn_task(async move {
+            let text = fetch_built_in(&format!("figures/{id}.toml")).await;
+            Input::ToLesson(ToLesson::ReadBuiltIn(text))
+        });
+    }
+
     pub(super) fn fetch_course_tests(&self) {
         for name in COURSE_FILES {
             self.spawn_task(async move {

@@ -15,8 +15,8 @@ use crate::{
     fixtures::frame,
     run::{Phase, notices::PageNotice, opening::Opening, queries::Purpose},
     testing::{
-        answer, dispatch, finish_seek, open_page_at_url, page_at_url, receive_frame, receive_hello,
-        receive_opened, recorded_run, sent_runs,
+        answer, dispatch, finish_seek, open_page_at_url, page_at_url, receive_built_in,
+        receive_frame, receive_hello, receive_opened, recorded_run, sent_runs,
     },
 };
 
@@ -28,7 +28,7 @@ fn embed() -> Model {
 fn preparing_embed() -> Model {
     let mut model = page_at_url("embed=1&scenario=figure-8&until=vote");
     receive_hello(&mut model);
-    model.update(Event::Scenario("before = ['campaign S1']".to_owned()), 0.0);
+    receive_built_in(&mut model, "before = ['campaign S1']");
     receive_opened(&mut model);
     model
 }

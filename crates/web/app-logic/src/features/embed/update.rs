@@ -292,8 +292,8 @@ mod tests {
         fixtures::frame,
         run::Phase,
         testing::{
-            dispatch, open_page_at_url, page_at_url, receive, receive_frame, receive_hello,
-            receive_opened, sent, sent_runs,
+            dispatch, open_page_at_url, page_at_url, receive, receive_built_in, receive_frame,
+            receive_hello, receive_opened, sent, sent_runs,
         },
     };
 
@@ -438,7 +438,7 @@ mod tests {
         assert_eq!(receive_hello(&mut model), [Effect::FetchScenario("figure-8".to_owned())]);
         let text = "settings = { stores = 3 }\nbefore = ['campaign S1']\n\
             stages = [{ caption = 'one' }, { caption = 'two', script = ['crash S1'] }]";
-        let opened = sent(&model.update(Event::Scenario(text.to_owned()), 0.0));
+        let opened = sent(&receive_built_in(&mut model, text));
         assert!(matches!(opened[..], [ToConductor::Open { is_paused: true, .. }]));
         assert_eq!(model.session.address.settings.stores, 3);
         let script = ToConductor::Script {
