@@ -14,10 +14,12 @@ const query = new URLSearchParams(location.search);
 const isEmbed = query.get("embed") === "1";
 
 self.loadAsset = loadAsset;
+self.loadTexts = async (tag) => new Response(await loadAsset(`texts.${tag}.json`)).json();
 self.siteUrl = new URL("./", location.href).href;
 self.workerRoles = {
   "cluster-worker": ["conductor", "simulated", "store"],
-  "replay-worker": ["replay", "continued", "submissions", "checker"],
+  "replay-worker": ["replay", "continued"],
+  "submissions-worker": ["submissions", "checker"],
   "teach-worker": ["lesson", "finder"],
 };
 
@@ -59,12 +61,25 @@ async function waitUntilInView() {
 /** Requests the program that the app will most likely start first. */
 function prefetchEngine() {
   const isRecorded = query.has("recording") || location.hash.startsWith("#run=");
-  const isFigure = /^[a-z0-9-]+$/.test(query.get("scenario") ?? "") && !query.has("goal");
-  const replays = query.get("view") === "submissions" || (isEmbed && (isRecorded || isFigure));
-  const program = replays ? "replay-worker" : "cluster-worker";
+  const isBuiltIn = /^[a-z0-9-]+$/.test(query.get("scenario") ?? "");
+  const isFigure = isBuiltIn && !query.has("goal") && !query.has("until");
+  const engine = isEmbed && (isRecorded || isFigure) ? "replay-worker" : "cluster-worker";
+  const program = query.get("view") === "submissions" ? "submissions-worker" : engine;
   loadAsset(`${program}.js`);
   // An error is reported when the app starts the worker.
   loadAsset(`${program}_bg.wasm`).catch(() => {});
+}
+
+/** The language that the app will choose. If this is wrong, the app downloads the other one. */
+function predictLanguage() {
+  const choices = query.getAll("lang").reverse();
+  try {
+    choices.push(localStorage.getItem("raft-playground-lang"));
+  } catch {
+    // A sandboxed frame has no storage.
+  }
+  const tag = [...choices, navigator.language].find((tag) => /^(en|zh)([-_]|$)/i.test(tag));
+  return /^zh/i.test(tag) ? "zh-CN" : "en";
 }
 
 function showProgress(fraction) {
@@ -85,7 +100,12 @@ async function startApp() {
   document.getElementById("boot-hint").remove();
   addEventListener("downloadproblem", showDownloadProblem);
   try {
-    const module = await loadAsset("app_bg.wasm", showProgress);
+    const tag = predictLanguage();
+    const [module, source] = await Promise.all([
+      loadAsset("app_bg.wasm", showProgress),
+      loadTexts(tag),
+    ]);
+    self.firstTexts = { tag, source };
     removeEventListener("downloadproblem", showDownloadProblem);
     await init({ module_or_path: module });
   } catch (error) {

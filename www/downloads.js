@@ -122,6 +122,7 @@ export const isAsset = (name) => Object.hasOwn(SIZES, name);
 
 function download(name, onProgress) {
   const isProgram = name.endsWith(".wasm");
+  const mustBeWhole = isProgram || name.endsWith(".json");
   return withRetries(name, async ({ options, onData }) => {
     const response = await fetch(new URL(name, import.meta.url), options);
     if (!response.ok) throw new Error(`HTTP ${response.status}`);
@@ -133,7 +134,7 @@ function download(name, onProgress) {
       onData();
       onProgress?.(size / SIZES[name]);
     });
-    if (isProgram && size !== SIZES[name]) throw new Error(`${size} / ${SIZES[name]} B`);
+    if (mustBeWhole && size !== SIZES[name]) throw new Error(`${size} / ${SIZES[name]} B`);
     return { response, chunks, compiling };
   });
 }

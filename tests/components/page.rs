@@ -8,6 +8,7 @@ use std::{
 
 use app::{
     app::{Root, RootProps},
+    platform::texts,
     shared_model::SharedModel,
 };
 use app_logic::{
@@ -17,6 +18,7 @@ use app_logic::{
 use fake_conductor::FakeConductor;
 use frames::{Frame, OperationState, ProcessStatus, StoreFrame, action::Action};
 use gloo_timers::future::TimeoutFuture;
+use i18n::{Lang, include_texts};
 use js_sys::{Promise, Reflect};
 use protocol::{FromConductor, ToConductor};
 use types::{id::StoreId, raft::Role, store::Command};
@@ -104,6 +106,8 @@ pub(crate) struct Page {
 impl Page {
     /// Mounts the page for a URL query such as `stores=3&lang=zh-CN`, at virtual time zero.
     pub(crate) async fn mount(query: &str) -> Self {
+        texts::add(Lang::En, include_texts!("en"));
+        texts::add(Lang::Zh, include_texts!("zh-CN"));
         let setup = Setup::from_query(query);
         let preferences = Preferences {
             appearance: Appearance {

@@ -61,7 +61,10 @@ async fn worker_compiles_program_that_it_cannot_receive() -> Result<()> {
 }
 
 /// Opens the page in a sandboxed frame on another origin, and switches the driver to the frame.
-async fn open_in_sandboxed_frame(fixture: &Fixture, inner: &Server) -> Result<(Server, Page)> {
+pub(crate) async fn open_in_sandboxed_frame(
+    fixture: &Fixture,
+    inner: &Server,
+) -> Result<(Server, Page)> {
     let url = inner.url(&format!("/?hooks=1&cluster={}{ONE_REGION}", fixture.cluster_name("c")));
     let html = format!(
         "<!doctype html><title>Course</title><iframe sandbox=\"allow-scripts\" width=\"1200\" \

@@ -18,6 +18,7 @@ mod figures;
 mod instructors;
 mod journeys;
 mod keyboard;
+mod languages;
 mod offline;
 mod place;
 mod processes;

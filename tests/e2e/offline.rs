@@ -10,7 +10,7 @@ use tests::harness::{
 use crate::deploys::{deployed, expired_pages, wait_for_build};
 
 /// Script that fills the offline cache immediately. `boot.js` would do so only after a delay.
-const FILL_CACHE_NOW: &str = "
+pub(crate) const FILL_CACHE_NOW: &str = "
     await navigator.serviceWorker.register('./offline.js');
     const { active } = await navigator.serviceWorker.ready;
     active.postMessage(document.querySelector('script[type=module]').src);";

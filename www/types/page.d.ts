@@ -4,7 +4,9 @@ declare var downloadProblem:
   | { file: string; kind: "stalled" | "failed" | "outdated"; detail: string }
   | undefined;
 declare var fetchFile: (url: string, limit: number) => Promise<Response>;
+declare var firstTexts: { tag: string; source: string };
 declare var isOutdated: () => Promise<boolean>;
+declare var loadTexts: (tag: string) => Promise<string>;
 declare var startWorker: (role: string) => unknown;
 /** Defined by reveal.js, in the example slides. */
 declare var Reveal: {

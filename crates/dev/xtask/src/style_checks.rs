@@ -45,7 +45,7 @@ const BANNED_TYPES: [&str; 6] = [
 ];
 
 /// The UI languages. The keys of the others are compared against the first.
-const LOCALES: [&str; 2] = ["en", "zh-CN"];
+pub(crate) const LOCALES: [&str; 2] = ["en", "zh-CN"];
 /// File name prefixes of the shared locale files. Each must exist in every language. `app-logic`
 /// tests the files of the page's features.
 const LOCALE_FILE_PREFIXES: [&str; 2] = ["scripts.", "submissions."];

@@ -1,7 +1,6 @@
 //! The root components: the context providers and the router.
 
 use app_logic::{Msg, Page};
-use i18n::{Lang, include_texts};
 use ui::{DialogBanner, IconSprite};
 use yew::prelude::*;
 
@@ -25,7 +24,7 @@ use crate::{
     },
     hooks::{
         Dispatch, Translator, use_dropped_files, use_focus_recovery, use_root_attributes,
-        use_selector, use_shortcuts,
+        use_selector, use_shortcuts, use_texts,
     },
     pages::{LessonPage, PlaygroundPage},
     route::Route,
@@ -66,12 +65,6 @@ pub fn Root(props: &RootProps) -> Html {
     }
 }
 
-/// Parses all texts of the page.
-#[must_use]
-pub fn translator(lang: Lang) -> Translator {
-    Translator::new(lang, lang.pick(include_texts!("en"), include_texts!("zh-CN")))
-}
-
 #[derive(Properties, PartialEq)]
 struct TranslationProviderProps {
     children: Html,
@@ -80,9 +73,9 @@ struct TranslationProviderProps {
 #[component]
 fn TranslationProvider(props: &TranslationProviderProps) -> Html {
     let lang = use_selector(|model: &Page| model.appearance.lang);
-    let translator = use_memo(*lang, |lang| translator(*lang));
+    let translator = use_texts(*lang);
     html! {
-        <ContextProvider<Translator> context={Translator::clone(&translator)}>
+        <ContextProvider<Translator> context={translator}>
             { props.children.clone() }
         </ContextProvider<Translator>>
     }

@@ -32,6 +32,7 @@ pub fn start() {
         console_error_panic_hook::hook(info);
         browser::set_root_attribute("data-failed", "panic");
     }));
+    platform::texts::add_first();
     let root = browser::document().get_element_by_id("app").expect("index.html has #app");
     yew::Renderer::<app::App>::with_root(root).render();
 }

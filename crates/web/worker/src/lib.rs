@@ -14,6 +14,9 @@
 //!
 //! * `replay` replays and seeks recordings, and checks the clients' history.
 //! * `continued` is a simulated conductor that resumes a recorded run.
+//!
+//! So is `submissions-worker` ([`start_submissions`]), which only instructors need:
+//!
 //! * `submissions` checks students' links, with one `checker` per core.
 
 pub mod conductor;
@@ -45,6 +48,13 @@ pub fn start_replay() {
     match port::worker_role().as_str() {
         "replay" => replay::run(),
         "continued" => conductor::run_with_resume_support(),
+        role => port::report_failure(&format!("unknown role {role:?}")),
+    }
+}
+
+/// The entry point of `submissions-worker`.
+pub fn start_submissions() {
+    match port::worker_role().as_str() {
         "submissions" => submissions::run(),
         "checker" => submissions::run_checker(),
         role => port::report_failure(&format!("unknown role {role:?}")),

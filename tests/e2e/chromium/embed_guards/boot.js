@@ -8,7 +8,10 @@ const MODULES = {
   "app.js": "export default async () => { calls.push('app'); await self.startApp?.(); };",
   "downloads.js": `
     export const isAsset = (name) => ["scenarios/a.toml", "app.css"].includes(name);
-    export const loadAsset = async (name) => { await self.onAsset?.(); return name; };
+    export const loadAsset = async (name) => {
+      await self.onAsset?.();
+      return name.endsWith(".json") ? JSON.stringify(name) : name;
+    };
     export const withRetries = (file, run) => calls.push(file) && run({ failures: 0 });
     export const fetchBounded = async (url, limit) => { throw "direct " + limit; };`,
   "embed.frame.js": "export const fetchThroughPage = async () => self.hostResponse;",
@@ -52,6 +55,12 @@ export async function onlyFrameAsksItsHostAndOnlyForOtherOrigins(assets) {
   assertEqual(await fetchText(tab, other), "direct 9");
   assertEqual(await fetchText(frame, `${origin}/a.toml`), "direct 9");
   assertEqual(await fetchText(frame, other), "host");
+}
+
+export async function firstTextsAreInTheLanguageOfTheUrl(assets) {
+  for (const [query, tag] of [["?lang=ZH_tw", "zh-CN"], ["?lang=zh&lang=en-GB&lang=de", "en"]]) {
+    assertEqual((await boot(assets, query)).firstTexts, { tag, source: `texts.${tag}.json` });
+  }
 }
 
 export async function hooksLoadOnlyOnRequest(assets) {

@@ -5,6 +5,7 @@ mod book;
 mod licenses;
 mod offline;
 pub(crate) mod styles;
+mod texts;
 pub(crate) mod trunk_cache;
 
 use std::collections::BTreeSet;
@@ -195,6 +196,7 @@ pub(crate) fn post_process_page() -> Result<()> {
             files.add_dir(&www.join(dir), &www)?;
         }
         files.add_stylesheet(&exec::root().join("crates/web/app"))?;
+        files.add_texts()?;
         let mut site = files.with_hashed_assets()?;
         site.add_offline_manifest()?;
         if Profile::of_trunk_hook() == Profile::Release {

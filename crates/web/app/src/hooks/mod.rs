@@ -7,6 +7,7 @@ mod preference;
 mod reveal;
 mod root_attributes;
 mod shortcuts;
+mod texts;
 
 pub use ui::hooks::*;
 
@@ -18,4 +19,5 @@ pub use self::{
     reveal::use_reveal,
     root_attributes::use_root_attributes,
     shortcuts::use_shortcuts,
+    texts::use_texts,
 };

@@ -4,3 +4,4 @@ pub mod clipboard;
 pub mod downloads;
 pub mod files;
 pub mod links;
+pub mod texts;

@@ -11,9 +11,8 @@ use yew::platform::spawn_local;
 
 use super::{Input, Runtime, memory, preferences};
 use crate::{
-    app::translator,
     features::{notices::notice_text, timeline::picture},
-    platform::{files, links},
+    platform::{files, links, texts},
 };
 
 /// The time between two steps of a replay, in milliseconds.
@@ -62,15 +61,12 @@ impl Runtime {
             Effect::FetchTests => self.fetch_course_tests(),
             Effect::FetchLesson(id, progress) => self.fetch_lesson(id, progress),
             Effect::FetchFile(url) => self.fetch_custom_file(url),
-            Effect::FetchScenario(id) => self.spawn_task(async move {
-                let text = files::fetch_text(&format!("scenarios/figures/{id}.toml")).await;
-                Input::Event(Event::Scenario(text.unwrap_or_default()))
-            }),
+            Effect::FetchScenario(id) => self.fetch_figure(id),
             Effect::FetchRecording(url) => self.spawn_task(fetch_recording(url)),
 
             Effect::PostToHost(message) => self.post_to_host(&message),
             Effect::RejectHostRequest(id, notice) => {
-                let t = translator(self.shared.read(|model| model.appearance.lang));
+                let t = texts::get(self.shared.read(|model| model.appearance.lang));
                 self.post_to_host(&host::error_response(id, &notice_text(&t, &notice)));
             }
             Effect::SendLinkToHost(id, fragment) => {
@@ -96,7 +92,7 @@ impl Runtime {
             Effect::DismissGuide => preferences::GUIDE.save_flag(false),
             Effect::StoreFile(text) => preferences::LOCAL_FILE.save(&text),
             Effect::WriteScript(draft) => {
-                let t = translator(self.shared.read(|model| model.appearance.lang));
+                let t = texts::get(self.shared.read(|model| model.appearance.lang));
                 let written = ScriptMsg::Written(draft.to_toml(&t));
                 self.inputs.emit(Input::Event(Event::Msg(written.into())));
             }

@@ -12,8 +12,7 @@ use yew::prelude::*;
 
 use self::result::{SearchResult, result_id};
 use crate::{
-    app::translator,
-    hooks::{use_dispatch, use_selector, use_shared_model, use_translation},
+    hooks::{use_dispatch, use_selector, use_shared_model, use_texts, use_translation},
     platform::clipboard::pasted_text,
 };
 
@@ -30,17 +29,19 @@ fn Search() -> Html {
     let dispatch = use_dispatch();
     let query = use_selector(|page| page.search.text.clone());
     let subject = use_selector(|page| AttrValue::from(page.search.subject().to_owned()));
-    let other = use_memo(t.lang, |lang| translator(lang.pick(Lang::Zh, Lang::En)));
+    let other = use_texts(t.lang.pick(Lang::Zh, Lang::En));
+    let awaits_other = other.lang == t.lang;
     let awaits_passages = *use_selector(|page| page.lessons.awaits_passages());
     let shared = use_shared_model();
-    let texts = use_memo((query.clone(), t.lang, awaits_passages), |_| {
+    let texts = use_memo((query.clone(), t.lang, awaits_other, awaits_passages), |_| {
         shared.read(|page| TextHits::new(page, &t, &other))
     });
     let hits = use_selector({
         let t = t.clone();
         move |page| search(page, &t, &other, &texts)
     });
-    let is_waiting = *use_selector(|page| page.finder.awaits_suggestions()) || awaits_passages;
+    let is_waiting =
+        *use_selector(|page| page.finder.awaits_suggestions()) || awaits_other || awaits_passages;
     let has_query = !query.trim().is_empty();
     // Nothing is highlighted until the user types or presses an arrow key, so that a stray Enter
     // does not change the cluster.

@@ -1,0 +1,48 @@
+//! `texts.TAG.json`: the page's Fluent files in one language, as one string. Hosts that compress
+//! JSON do not always compress plain text, or serve `.ftl` at all.
+
+use anyhow::Result;
+
+use crate::exec;
+use crate::files::{Files, find_sources, read_text};
+use crate::style_checks::LOCALES;
+
+impl Files {
+    /// Adds the texts of each language.
+    pub(crate) fn add_texts(&mut self) -> Result<()> {
+        let mut paths = find_sources(&exec::root().join("crates/web"), "ftl")?;
+        paths.extend(find_sources(&exec::root().join("www/locales"), "ftl")?);
+        for tag in LOCALES {
+            let suffix = format!("{tag}.ftl");
+            let files = paths.iter().filter(|path| path.to_string_lossy().ends_with(&suffix));
+            let texts: Vec<String> = files.map(|path| read_text(path)).collect::<Result<_>>()?;
+            self.add(&format!("texts.{tag}.json"), serde_json::to_vec(&texts.join("\n"))?);
+        }
+        Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn each_language_has_only_its_own_texts_from_all_directories() -> Result<()> {
+        let mut files = Files::default();
+        files.add_texts()?;
+        for tag in LOCALES {
+            let texts: String = serde_json::from_slice(files.bytes(&format!("texts.{tag}.json"))?)?;
+            for language in LOCALES {
+                for prefix in [
+                    "crates/web/ui/src/",
+                    "crates/web/app/src/features/stage/",
+                    "www/locales/submissions.",
+                ] {
+                    let file = read_text(&exec::root().join(format!("{prefix}{language}.ftl")))?;
+                    assert_eq!(texts.contains(&file), language == tag, "{prefix}{language}");
+                }
+            }
+        }
+        Ok(())
+    }
+}
