@@ -1,9 +1,13 @@
-//! Limits on the number of requests and layouts. Timings are measured in `tests/bench`.
+//! Limits on the number of requests and layouts, and on what is downloaded. Timings are measured in `tests/bench`.
 
 use std::time::Duration;
 
 use anyhow::{Result, ensure};
-use tests::harness::{Fixture, Hosting, Options, Page, Server, run_parallel, target_dir};
+use tests::harness::{
+    Fixture, Hosting, Options, Page, Server, asset_dir, by, dist_dir, run_parallel, target_dir,
+};
+
+use crate::element::open_course_page;
 
 /// How long to keep counting requests after the first leader is elected.
 const REQUEST_WINDOW: Duration = Duration::from_secs(30);
@@ -13,6 +17,31 @@ const MAX_REQUESTS: usize = 50;
 const LAYOUT_WINDOW: Duration = Duration::from_secs(2);
 /// Maximum layouts and style recalculations per second on a paused page.
 const MAX_PAUSED_LAYOUT_RATE: f64 = 5.0;
+
+/// A part that few visits need: a text that only it contains, and a file that must have it.
+struct Part {
+    text: &'static str,
+    file: &'static str,
+}
+
+const CHINESE: Part = Part { text: "language-label = 语言", file: "texts.zh-CN.json" };
+const TOML_PARSER: Part = Part { text: "unclosed inline table", file: "teach-worker_bg.wasm" };
+const SUBMISSION_CHECKER: Part =
+    Part { text: "the coordinator validated the task", file: "submissions-worker_bg.wasm" };
+
+/// Fails if one of the assets among `paths` contains `part`.
+fn check_absent(part: &Part, paths: &[String]) -> Result<()> {
+    let has_part = |path: &str| -> Result<bool> {
+        let bytes = std::fs::read(dist_dir().join(path.trim_start_matches('/')))?;
+        Ok(String::from_utf8_lossy(&bytes).contains(part.text))
+    };
+    let (text, file) = (part.text, format!("{}/{}", asset_dir(&dist_dir())?, part.file));
+    ensure!(has_part(&file)?, "{file} no longer contains {text:?}");
+    for path in paths.iter().filter(|path| path.starts_with("/assets/")) {
+        ensure!(!has_part(path)?, "{path} was downloaded, and contains {text:?}");
+    }
+    Ok(())
+}
 
 /// Opens the default cluster in a new browser, and waits until it has a leader.
 async fn open_as_first_visit(fixture: &Fixture, server: &Server) -> Result<Page> {
@@ -44,13 +73,15 @@ fn is_production_path(path: &str) -> bool {
 }
 
 #[tokio::test]
-async fn initial_load_makes_few_requests() -> Result<()> {
+async fn initial_load_requests_only_what_it_uses() -> Result<()> {
     run_parallel(|fixture| async move {
         let page = fixture.live_page("").await?;
         page.wait_for_leader().await?;
         // Wait for the files that the page loads lazily once the cluster is running.
         tokio::time::sleep(Duration::from_secs(2)).await;
-        check_request_budget(&fixture.server).map(drop)
+        let fetched = check_request_budget(&fixture.server)?;
+        check_absent(&CHINESE, &fetched)?;
+        check_absent(&TOML_PARSER, &fetched)
     })
     .await
 }
@@ -79,8 +110,12 @@ async fn paused_page_does_not_recompute_layout() -> Result<()> {
 mod release {
     use super::*;
 
-    /// Checks the number of requests during a first visit. Also saves the requested paths, so that
-    /// `cargo xtask bench page --check` can add up the file sizes.
+    /// Saves the requested paths, so that `cargo xtask bench page` can add up the file sizes.
+    fn save_requests(visit: &str, paths: &[String]) -> Result<()> {
+        let file = target_dir("bench")?.join(format!("fetched-{visit}.json"));
+        Ok(std::fs::write(file, serde_json::to_string(paths)?)?)
+    }
+
     #[tokio::test]
     #[ignore = "slow: takes 30 seconds"]
     async fn first_visit_makes_few_requests() -> Result<()> {
@@ -88,9 +123,23 @@ mod release {
             let server = fixture.serve(Hosting::default()).await?;
             let _page = open_as_first_visit(&fixture, &server).await?;
             tokio::time::sleep(REQUEST_WINDOW).await;
-            let fetched = check_request_budget(&server)?;
-            let file = target_dir("bench")?.join("fetched.json");
-            Ok(std::fs::write(file, serde_json::to_string(&fetched)?)?)
+            save_requests("first-visit", &check_request_budget(&server)?)
+        })
+        .await
+    }
+
+    #[tokio::test]
+    async fn figure_requests_only_what_it_uses() -> Result<()> {
+        run_parallel(|fixture| async move {
+            let body = r#"<raft-playground scenario="figure-8"></raft-playground>"#;
+            let (_site, page) = open_course_page(&fixture, body, &Options::default()).await?;
+            page.enter_embed("raft-playground").await?;
+            page.find(&by("store").with("role", "leader")).await?;
+            tokio::time::sleep(Duration::from_secs(2)).await;
+            let fetched = check_request_budget(&fixture.server)?;
+            save_requests("figure", &fetched)?;
+            check_absent(&CHINESE, &fetched)?;
+            check_absent(&SUBMISSION_CHECKER, &fetched)
         })
         .await
     }

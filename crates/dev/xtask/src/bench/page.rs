@@ -1,9 +1,9 @@
 //! `cargo xtask bench page`: measures the page's load time, latency and resource usage.
 //!
 //! Measurements are saved in `target/bench/` as lists of `{name, value, unit, reference, ratio}`,
-//! one file per source. `tests/bench` measures the page in Chromium. This module adds the size of a
-//! first visit, which `--check` limits to catch accidents. Timings have no limits because they
-//! depend on the machine.
+//! one file per source. `tests/bench` measures the page in Chromium. This module adds the download of
+//! a figure and of a first visit, which `--check` limits to catch accidents. Timings have no limits
+//! because they depend on the machine.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
@@ -25,6 +25,8 @@ const COMPRESS_SCRIPT: &str = "const { gzipSync } = require('zlib'); \
 
 /// The target values of the measurements that have one.
 const GOALS: &[(&str, f64)] = &[
+    (FIRST_VISIT_LABEL, 1_650.0),
+    (FIGURE_LABEL, 1_900.0),
     (REQUEST_COUNT_LABEL, 40.0),
     ("stage drawn", 350.0),
     ("cluster open", 700.0),
@@ -71,6 +73,7 @@ const RELATIVE_GOALS: &[(&str, f64)] = &[
 const MAX_FIRST_VISIT_KB: f64 = 3_072.0;
 
 const FIRST_VISIT_LABEL: &str = "first visit, with gzip";
+const FIGURE_LABEL: &str = "embedded figure, with gzip";
 const REQUEST_COUNT_LABEL: &str = "requests";
 
 /// Options of `bench page`.
@@ -108,7 +111,7 @@ pub(crate) struct Measurement {
 /// Measures the page, prints the results with their targets, and saves them.
 pub(crate) fn run(options: &PageBench, steps: &mut Steps) -> Result<()> {
     if options.check {
-        let measurements = measure_first_visit(&page::dist_dir())?;
+        let measurements = measure_downloads(&page::dist_dir())?;
         save_and_print("page", &measurements)?;
         return check_first_visit_size(&measurements);
     }
@@ -129,7 +132,7 @@ pub(crate) fn run(options: &PageBench, steps: &mut Steps) -> Result<()> {
         measurements.extend(load_saved_json::<Vec<Measurement>>(&file)?);
     }
     if options.filter.is_none() && benchmark_result.is_ok() {
-        measurements.extend(measure_first_visit(&site)?);
+        measurements.extend(measure_downloads(&site)?);
     }
     save_and_print("page", &measurements)?;
     benchmark_result?;
@@ -165,8 +168,8 @@ fn benchmark_command(filter: Option<&str>, steps: &mut Steps) -> Result<Command>
     match filter {
         Some(name) if name.contains("::") => command.args(["--", name]),
         Some(module) => command.arg("--").arg(format!("{module}::")),
-        // Also run the test that records the requests of a first visit.
-        None => command.args(["--test", "e2e", "--", "::measure_", "budgets::first_visit"]),
+        // Also run the tests that record the requests of a first visit and of a figure.
+        None => command.args(["--test", "e2e", "--", "::measure_", "budgets::release"]),
     };
     command.args(["--include-ignored", "--nocapture"]);
     Ok(command)
@@ -198,17 +201,29 @@ fn load_saved_json<T: serde::de::DeserializeOwned>(path: &Path) -> Result<T> {
     serde_json::from_str(&text).with_context(|| format!("cannot parse {}", path.display()))
 }
 
-/// Measures the requests that the end-to-end test of a first visit has recorded.
-fn measure_first_visit(dist: &Path) -> Result<Vec<Measurement>> {
-    let paths: Vec<String> = load_saved_json(&exec::report_dir("bench")?.join("fetched.json"))?;
-    ensure!(!paths.is_empty(), "no browser requests were recorded");
+/// Measures the requests that the end-to-end tests of a first visit and a figure have recorded.
+fn measure_downloads(dist: &Path) -> Result<Vec<Measurement>> {
+    let (first_visit, figure) = (load_requests("first-visit")?, load_requests("figure")?);
+    Ok(vec![
+        Measurement::new(FIRST_VISIT_LABEL, download_kb(dist, &first_visit)?, "KB"),
+        Measurement::new(FIGURE_LABEL, download_kb(dist, &figure)?, "KB"),
+        Measurement::new(REQUEST_COUNT_LABEL, first_visit.len() as f64, "in 30 s"),
+    ])
+}
+
+fn load_requests(visit: &str) -> Result<Vec<String>> {
+    let file = exec::report_dir("bench")?.join(format!("fetched-{visit}.json"));
+    let paths: Vec<String> = load_saved_json(&file)?;
+    ensure!(!paths.is_empty(), "{} has no requests", file.display());
+    Ok(paths)
+}
+
+/// Returns the total size with gzip of the files at these URL paths.
+fn download_kb(dist: &Path, paths: &[String]) -> Result<f64> {
     let files: BTreeSet<PathBuf> =
         paths.iter().map(|path| url_path_to_file(dist, path)).collect::<Result<_>>()?;
     let bytes: usize = compressed_sizes(&Vec::from_iter(files))?.iter().sum();
-    Ok(vec![
-        Measurement::new(FIRST_VISIT_LABEL, bytes as f64 / 1_024.0, "KB"),
-        Measurement::new(REQUEST_COUNT_LABEL, paths.len() as f64, "in 30 s"),
-    ])
+    Ok(bytes as f64 / 1_024.0)
 }
 
 fn check_first_visit_size(measurements: &[Measurement]) -> Result<()> {
