@@ -392,6 +392,11 @@ impl<K> SortedSet<K> {
 }
 
 impl<K: Ord> SortedSet<K> {
+    #[must_use]
+    pub fn is_subset(&self, other: &Self) -> bool {
+        self.iter().all(|key| other.contains(key))
+    }
+
     pub fn contains(&self, key: &K) -> bool {
         self.0.binary_search(key).is_ok()
     }

@@ -88,7 +88,10 @@ fn every_bug_in_the_menu_fails_its_demo_and_correct_raft_passes() {
         assert_eq!(Status::new(&browser.page), None, "{bug}");
 
         browser.send(PlayerMsg::GoHome);
-        assert!(Report::new(&browser.page).bugs.contains(bug), "{bug}: the cluster has changed");
+        assert!(
+            Report::new(&browser.page).bugs.contains(&bug.to_string()),
+            "{bug}: the cluster has changed"
+        );
     }
 }
 

@@ -6,8 +6,6 @@
 //!
 //! Before compression, the format is `magic | postcard (version, omitted disks) | chunks`.
 
-use std::collections::BTreeMap;
-
 use raftstore::{image, rows};
 use serde::{Deserialize, Serialize};
 use types::{
@@ -15,6 +13,7 @@ use types::{
     disk::DiskImage,
     id::{StoreId, WriteSeq},
     release::OtherRelease,
+    sorted::SortedMap,
 };
 
 use super::{Continuation, Continued, repeat};
@@ -38,14 +37,14 @@ const MAX_OVERRUN_US: u64 = 10_000_000;
 /// The disk images of a segment other than the first.
 #[derive(Debug, Serialize, Deserialize)]
 pub(crate) struct OmittedDisks {
-    last_writes: BTreeMap<StoreId, WriteSeq>,
+    last_writes: SortedMap<StoreId, WriteSeq>,
     /// Each image, in terms of the replayed disk of its store.
     images: Vec<Vec<Piece>>,
     hash: u64,
 }
 
 /// The latest known disk of each store.
-type Disks = BTreeMap<StoreId, DiskImage>;
+type Disks = SortedMap<StoreId, DiskImage>;
 
 /// Encodes a link that has only the first segment's disks. Returns `None` if it would exceed
 /// `max_bytes`, or if an earlier segment does not replay.
@@ -70,7 +69,7 @@ pub fn encode_link_without_disks(
     let mut disks = Disks::new();
     let mut omitted = Vec::new();
     for [previous, next] in recording.segments.array_windows() {
-        let mut last_writes = BTreeMap::new();
+        let mut last_writes = SortedMap::new();
         for (store, image) in images(next) {
             last_writes.entry(store).or_insert(rows::last_write(image).unwrap_or_default());
         }
@@ -177,7 +176,7 @@ fn replay(segment: &Segment, disks: &mut Disks, registries: RuleRegistries) -> O
 /// Like [`replay`], but takes each disk when it has the write in `last_writes`.
 fn replay_disks(
     segment: &Segment,
-    last_writes: &BTreeMap<StoreId, WriteSeq>,
+    last_writes: &SortedMap<StoreId, WriteSeq>,
     disks: &mut Disks,
     registries: RuleRegistries,
 ) -> Option<()> {

@@ -1,7 +1,5 @@
 //! The individual tests that conditions are made of, and their evaluation on a frame.
 
-use std::collections::BTreeSet;
-
 use frames::{
     Frame, HoldReason, MessageDetail, MessageFrame, OperationFrame, OperationState, ProcessStatus,
     RegionFrame, StoreFrame,
@@ -11,6 +9,7 @@ use types::{
     id::{RegionId, StoreId},
     raft::{MessageKind, Role},
     sort::SharedSort,
+    sorted::SortedSet,
     store::{Command, CommandResult, ReplyError},
     verdict::{HistoryVerdict, Invariant},
 };
@@ -95,15 +94,15 @@ pub(super) enum Predicate {
 #[derive(Debug, Clone, PartialEq, Eq)]
 pub(super) struct StoreSet {
     pub(super) comparison: Comparison,
-    pub(super) stores: BTreeSet<StoreId>,
+    pub(super) stores: SortedSet<StoreId>,
 }
 
 impl StoreSet {
     fn is_satisfied_by(&self, found: impl Iterator<Item = StoreId>) -> bool {
-        let found: BTreeSet<StoreId> = found.collect();
+        let found: SortedSet<StoreId> = found.collect();
         match self.comparison {
             Comparison::Equal => found == self.stores,
-            Comparison::AtLeast => found.is_superset(&self.stores),
+            Comparison::AtLeast => self.stores.is_subset(&found),
             Comparison::AtMost => found.is_subset(&self.stores),
         }
     }

@@ -1,7 +1,5 @@
 //! Cluster operations and assertions for course tests.
 
-use std::collections::BTreeMap;
-
 use bytes::Bytes;
 use cluster::{RuleRegistries, Server, rng::Rng, simulator::Simulation};
 use frames::{
@@ -14,6 +12,7 @@ use types::{
     scheduler::OperatorRequest,
     settings::Settings,
     sort::SharedSort,
+    sorted::SortedMap,
     store::{Command, CommandResult},
     time::{US_PER_MS, VirtualTime},
     view::PeerView,
@@ -47,7 +46,7 @@ const POLL_INTERVAL_MS: u64 = 250;
 pub(super) struct Runner {
     pub(super) run: Run,
     /// Store aliases defined by the script.
-    pub(super) aliases: BTreeMap<String, StoreId>,
+    pub(super) aliases: SortedMap<String, StoreId>,
     /// The stores that the script has disconnected from the network.
     isolated: Vec<StoreId>,
     pub(super) rng: Rng,
@@ -111,7 +110,7 @@ impl Runner {
     pub(super) fn new(settings: Settings, registries: RuleRegistries, bug: Option<&str>) -> Self {
         let mut runner = Self {
             run: Run::new(settings, registries),
-            aliases: BTreeMap::new(),
+            aliases: SortedMap::new(),
             isolated: Vec::new(),
             rng: Rng::new(&("course test", settings.seed)),
             command_count: 0,

@@ -1,10 +1,10 @@
 //! What a stage shows: how two stages are compared, and which conditions describe one.
 
-use std::{collections::BTreeMap, fmt::Display};
+use std::fmt::Display;
 
 use frames::{Frame, MAX_FRAME_ENTRIES, OperationState, ProcessStatus, RegionFrame, StoreFrame};
 use teach_types::script::Difference;
-use types::{id::StoreId, raft::Role};
+use types::{id::StoreId, raft::Role, sorted::SortedMap};
 
 use crate::{
     Condition,
@@ -172,7 +172,7 @@ fn by_value<'a, T: Ord + Display>(
     stores: impl Iterator<Item = &'a StoreFrame>,
     value: fn(&StoreFrame) -> T,
 ) -> Vec<String> {
-    let mut groups: BTreeMap<T, Vec<StoreId>> = BTreeMap::new();
+    let mut groups: SortedMap<T, Vec<StoreId>> = SortedMap::new();
     for store in stores {
         groups.entry(value(store)).or_default().push(store.id);
     }

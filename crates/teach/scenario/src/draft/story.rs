@@ -13,6 +13,7 @@ use types::{
     id::{RegionId, StoreId},
     raft::Term,
     settings::Settings,
+    sorted::SortedMap,
     time::{US_PER_MS, VirtualTime},
 };
 
@@ -56,7 +57,7 @@ struct Reader {
     playback: Playback,
     sample_us: u64,
     /// The latest election of each region.
-    elected: BTreeMap<RegionId, Election>,
+    elected: SortedMap<RegionId, Election>,
     chapters: Vec<Chapter>,
 }
 
@@ -85,7 +86,7 @@ impl Story {
         let ends: Vec<_> = moments.keys().skip(1).map(|at| at.prev()).chain([end]).collect();
         let sample_us = SAMPLE_US.max(end.get() / MAX_SAMPLES);
         let mut reader =
-            Reader { playback, sample_us, elected: BTreeMap::new(), chapters: Vec::new() };
+            Reader { playback, sample_us, elected: SortedMap::new(), chapters: Vec::new() };
         for ((start, actions), end) in moments.into_iter().zip(ends) {
             reader.read(start, actions, end)?;
         }

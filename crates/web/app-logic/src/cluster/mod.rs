@@ -14,13 +14,12 @@ pub mod stalls;
 pub mod store_state;
 pub mod voters;
 
-use std::collections::BTreeMap;
-
 use frames::{Frame, ProcessStatus, StoreFrame};
 use types::{
     id::StoreId,
     raft::{LogIndex, Role},
     settings::Settings,
+    sorted::SortedMap,
 };
 
 use crate::cluster::pending::{Lateness, Pending};
@@ -43,7 +42,7 @@ pub struct Cluster<'a> {
     pub(crate) initial_settings: &'a Settings,
     pub(crate) may_partition: bool,
     pub(crate) pending: &'a Pending,
-    pub(crate) late_stores: &'a BTreeMap<StoreId, Lateness>,
+    pub(crate) late_stores: &'a SortedMap<StoreId, Lateness>,
 }
 
 impl<'a> Cluster<'a> {

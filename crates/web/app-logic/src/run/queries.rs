@@ -1,17 +1,15 @@
 //! Requests to the conductor whose results the page is waiting for.
 
-use std::collections::BTreeMap;
-
 use frames::action::Action;
 use protocol::{Query, ReplayJob, RequestId, ToConductor};
-use types::time::VirtualTime;
+use types::{sorted::SortedMap, time::VirtualTime};
 
 use crate::run::Session;
 
 #[derive(Debug, Clone, PartialEq, Default)]
 pub struct Queries {
     /// The requests that have not been answered, and their purposes.
-    pub(crate) pending: BTreeMap<RequestId, Purpose>,
+    pub(crate) pending: SortedMap<RequestId, Purpose>,
     /// The replay worker's progress in virtual time, if it has reported any.
     pub job_at: Option<VirtualTime>,
     pub(super) next_id: RequestId,

@@ -13,6 +13,7 @@ use types::{
     codec,
     disk::{DiskImage, Row},
     id::StoreId,
+    sorted::SortedMap,
 };
 use wasm_bindgen::{JsCast, JsValue};
 
@@ -299,7 +300,7 @@ impl ClusterDb {
         let table = transaction.table(DISKS_TABLE)?;
         let request = table.get_all(None, None).map_err(|error| to_read_error(&error))?;
         transaction.wait_for_commit().await?;
-        let mut disks: BTreeMap<StoreId, DiskImage> = BTreeMap::new();
+        let mut disks: SortedMap<StoreId, DiskImage> = SortedMap::new();
         for value in read_result_array(&request)? {
             let (store, row): (StoreId, Row) =
                 codec::decode(&Uint8Array::new(&value).to_vec()).map_err(|error| {

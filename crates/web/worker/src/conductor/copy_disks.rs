@@ -3,16 +3,15 @@
 //! Its stores do not wait for the browser, so all disks are saved in one transaction. If they were
 //! saved one by one, a reload could lose a write on a store that has acknowledged it.
 
-use std::collections::BTreeMap;
-
 use raftstore::image::MemoryDisk;
 use types::{
     disk::{RowKey, RowValue},
     id::StoreId,
+    sorted::SortedMap,
 };
 
 /// The disks of all stores at one instant. Clones share their rows.
-pub(crate) type Disks = BTreeMap<StoreId, MemoryDisk>;
+pub(crate) type Disks = SortedMap<StoreId, MemoryDisk>;
 
 /// A row to write, or to delete if it has no value.
 #[derive(Debug, Clone, PartialEq, Eq)]

@@ -1,8 +1,6 @@
 //! Injects faults into the disks of stopped stores: bit flips and wipes. A store cannot start until
 //! the pending faults on its disk have been applied.
 
-use std::collections::BTreeMap;
-
 use gloo_timers::future::TimeoutFuture;
 use protocol::{ClusterName, DiskKind, Notice, storage};
 use raftstore::image::{MemoryDisk, row_with_flipped_bit};
@@ -10,6 +8,7 @@ use types::{
     disk::{DiskWrite, RowOp},
     id::{Incarnation, StoreId, WriteSeq},
     io::Stop,
+    sorted::SortedMap,
 };
 use wasm_bindgen_futures::spawn_local;
 
@@ -34,10 +33,10 @@ pub(super) enum DiskFault {
 /// Faults in progress, and the store starts that are blocked on them.
 #[derive(Debug, Default)]
 pub(super) struct DiskFaults {
-    work: BTreeMap<StoreId, DiskWork>,
+    work: SortedMap<StoreId, DiskWork>,
     /// Stores whose disks could not be copied into memory, with the reason. They cannot start until
     /// their disk is wiped.
-    pub(super) unreadable: BTreeMap<StoreId, Stop>,
+    pub(super) unreadable: SortedMap<StoreId, Stop>,
 }
 
 /// The number of pending faults on one disk, and any deferred start.
@@ -81,7 +80,7 @@ impl Live {
     /// Installs in-memory copies of the saved disks.
     pub(super) fn install_disk_copies(
         &mut self,
-        copies: BTreeMap<StoreId, Result<MemoryDisk, Stop>>,
+        copies: SortedMap<StoreId, Result<MemoryDisk, Stop>>,
     ) {
         for (store, copy) in copies {
             match copy {

@@ -3,10 +3,7 @@
 //! [`Live::drive`] does all work that is ready and sets a single timer for the next wakeup. It runs
 //! after each message from the page or a store, and when that timer fires.
 
-use std::{
-    collections::{BTreeMap, BTreeSet},
-    rc::{Rc, Weak},
-};
+use std::rc::{Rc, Weak};
 
 use cluster::{Conductor, HostEffect, MemoryHost, Next, Report, Round, StoreRequest, report_late};
 use frames::{
@@ -19,6 +16,7 @@ use protocol::{DiskKind, FromConductor, Hook, Notice, Run, ToConductor};
 use types::{
     id::{Incarnation, StoreId},
     io::Stop,
+    sorted::{SortedMap, SortedSet},
     time::VirtualTime,
     view::{Fact, FactBody},
 };
@@ -90,14 +88,14 @@ pub(super) struct Live {
     pub(super) disk_faults: DiskFaults,
     /// The stores whose writes fail because browser storage is full. `None` stands for the
     /// conductor, which saves the cluster.
-    pub(super) full_writers: BTreeSet<Option<StoreId>>,
+    pub(super) full_writers: SortedSet<Option<StoreId>>,
     pub(super) clock: Clock,
     meter: Meter,
     /// Number of pending single-step requests.
     pub(super) steps: u32,
     /// The outstanding store and disk responses that block virtual time, each with the time at
     /// which the wait began, in real microseconds.
-    waits: BTreeMap<PendingIo, u64>,
+    waits: SortedMap<PendingIo, u64>,
     frames: Frames,
     /// Time of the last action, or of the last store activity other than a heartbeat.
     last_activity_at: VirtualTime,
@@ -161,11 +159,11 @@ impl Live {
             is_violated: false,
             memory: MemoryHost::new(RULE_REGISTRIES),
             disk_faults: DiskFaults::default(),
-            full_writers: BTreeSet::new(),
+            full_writers: SortedSet::new(),
             clock,
             meter: Meter::default(),
             steps: 0,
-            waits: BTreeMap::new(),
+            waits: SortedMap::new(),
             frames: Frames {
                 visible: true,
                 shows_map: false,
@@ -601,7 +599,7 @@ impl Live {
     /// Tracks how long each response in `pending` has blocked the clock, and reports timeouts to
     /// the conductor. Returns whether any response timed out.
     fn track_pending_io(&mut self, pending: Vec<PendingIo>, real_us: u64) -> bool {
-        let pending: BTreeSet<PendingIo> = pending.into_iter().collect();
+        let pending: SortedSet<PendingIo> = pending.into_iter().collect();
         self.waits.retain(|wait, _| pending.contains(wait));
         for wait in pending {
             self.waits.entry(wait).or_insert(real_us);

@@ -2,14 +2,15 @@
 
 use std::{
     cell::{Cell, RefCell},
-    collections::BTreeMap,
     rc::Rc,
 };
 
 use cluster::{ClusterConfig, Conductor, RecordingIndex};
 use protocol::{ClusterName, DiskKind, FromConductor, NEW_CLUSTER, Notice, OpenError, storage};
 use raftstore::image::MemoryDisk;
-use types::{disk::Table, id::StoreId, io::Stop, settings::Settings, time::VirtualTime};
+use types::{
+    disk::Table, id::StoreId, io::Stop, settings::Settings, sorted::SortedMap, time::VirtualTime,
+};
 use wasm_bindgen::{JsCast, JsValue, closure::Closure};
 use wasm_bindgen_futures::spawn_local;
 use web_sys::{BroadcastChannel, MessageEvent};
@@ -384,7 +385,7 @@ impl ConductorWorker {
         conductor.enable_invariant_checks();
         conductor.enable_ui_client_history();
         let resumed = !matches!(start, Start::New);
-        let mut copies = BTreeMap::new();
+        let mut copies = SortedMap::new();
         let mut index = RecordingIndex::default();
         if let Some(db) = handle.db.clone() {
             // Save before running anything, so that a segment number is never reused.

@@ -1,15 +1,12 @@
 //! Answers queries from the page. Queries are read-only and also work while the cluster is paused.
 
-use std::{
-    collections::{BTreeMap, VecDeque},
-    rc::Rc,
-};
+use std::{collections::VecDeque, rc::Rc};
 
 use cluster::{Recording, Server};
 use protocol::{
     Answer, DiskKind, FromConductor, Hashes, Query, QueryError, RequestId, StoreHash, storage,
 };
-use types::{disk::DiskImage, id::StoreId, sort::SharedSort, view::StoreView};
+use types::{disk::DiskImage, id::StoreId, sort::SharedSort, sorted::SortedMap, view::StoreView};
 use wasm_bindgen_futures::spawn_local;
 
 use super::{PAGE, live::Live, open::ClusterHandle};
@@ -29,7 +26,7 @@ const HASH_TIMEOUT_US: u64 = 100_000;
 #[derive(Debug, Default)]
 pub(super) struct PendingQueries {
     last: Question,
-    views: BTreeMap<Question, PendingView>,
+    views: SortedMap<Question, PendingView>,
     /// Queued hash queries. Only one runs at a time.
     queued: VecDeque<RequestId>,
     hashes: Option<PendingHash>,
@@ -45,7 +42,7 @@ struct PendingView {
 #[derive(Debug)]
 struct PendingHash {
     id: RequestId,
-    open: BTreeMap<Question, StoreHash>,
+    open: SortedMap<Question, StoreHash>,
     collected: Vec<StoreHash>,
     deadline_us: u64,
 }
@@ -91,7 +88,7 @@ impl PendingQueries {
 
     /// Fails the pending queries to a terminated store.
     pub(super) fn fail_for_store(&mut self, store: StoreId) {
-        let failed = self.views.extract_if(.., |_, view| view.store == store);
+        let failed = self.views.extract_if(|_, view| view.store == store);
         for (_, PendingView { id, .. }) in failed {
             send_answer(id, Err(QueryError::Unresponsive { store }));
         }
@@ -102,7 +99,7 @@ impl PendingQueries {
 
     /// Fails the state queries that have timed out, and stops waiting for overdue hashes.
     pub(super) fn expire_overdue(&mut self, real_us: u64) {
-        let late = self.views.extract_if(.., |_, view| view.deadline_us <= real_us);
+        let late = self.views.extract_if(|_, view| view.deadline_us <= real_us);
         for (_, PendingView { id, store, .. }) in late {
             send_answer(id, Err(QueryError::Unresponsive { store }));
         }
@@ -292,7 +289,7 @@ impl Live {
 
     /// Hashes the simulated stores, and asks the store workers for their hashes.
     fn request_hashes(&mut self, id: RequestId, real_us: u64) -> PendingHash {
-        let mut open = BTreeMap::new();
+        let mut open = SortedMap::new();
         let mut collected = Vec::new();
         for (store, incarnation) in self.conductor.running_stores() {
             let question = self.queries.allocate_query_id();

@@ -1,10 +1,7 @@
 //! The conductor's handle to the replay worker. The worker is started on demand, can be terminated
 //! at any time, and never blocks the cluster.
 
-use std::{
-    collections::{BTreeMap, BTreeSet, VecDeque},
-    rc::Weak,
-};
+use std::{collections::VecDeque, rc::Weak};
 
 use bytes::Bytes;
 use cluster::{History, HistoryEvent, UI_CLIENT};
@@ -12,6 +9,7 @@ use frames::action::Action;
 use port::Client;
 use protocol::{FromConductor, JobRun, OtherRun, ReplayError, ReplayJob, RequestId};
 use types::{
+    sorted::{SortedMap, SortedSet},
     time::VirtualTime,
     verdict::{HistoryCheck, HistoryVerdict},
 };
@@ -59,9 +57,9 @@ pub(super) struct ReplayWorker {
     running: Option<Client<ToReplay, FromReplay>>,
     recording: Loaded,
     /// The runs that the page has loaded besides this cluster. A restarted worker reopens them.
-    others: BTreeMap<RequestId, OtherRun>,
+    others: SortedMap<RequestId, OtherRun>,
     /// Those of `others` that the running worker has.
-    loaded_others: BTreeSet<RequestId>,
+    loaded_others: SortedSet<RequestId>,
     /// The time of the first call to [`Self::catch_up_if_due`].
     running_since: Option<VirtualTime>,
     /// When the worker should next replay newly recorded events, in real microseconds.
@@ -72,7 +70,7 @@ pub(super) struct ReplayWorker {
     backlog_events: usize,
     /// Jobs waiting for this cluster's recording, which can only be read between rounds.
     queued: VecDeque<(RequestId, ReplayJob)>,
-    jobs: BTreeSet<RequestId>,
+    jobs: SortedSet<RequestId>,
     /// The last checker state saved by a worker. A restarted worker resumes from it.
     checker: Option<Bytes>,
     /// The client history since `checker` was saved, or since the start of this segment.

@@ -1,10 +1,13 @@
 //! Starts, messages and terminates store workers. A simulated cluster has no store workers, because
 //! its stores run in a [`cluster::MemoryHost`].
 
-use std::{collections::BTreeMap, rc::Weak};
+use std::rc::Weak;
 
 use port::Client;
-use types::id::{Incarnation, StoreId};
+use types::{
+    id::{Incarnation, StoreId},
+    sorted::SortedMap,
+};
 
 use super::ConductorWorker;
 use crate::wire::{FromStore, Open, ToStore};
@@ -18,8 +21,8 @@ pub(super) struct WorkerPool {
     host: Weak<ConductorWorker>,
     is_simulated: bool,
     last: WorkerId,
-    spare: BTreeMap<WorkerId, PoolWorker>,
-    assigned: BTreeMap<StoreId, AssignedWorker>,
+    spare: SortedMap<WorkerId, PoolWorker>,
+    assigned: SortedMap<StoreId, AssignedWorker>,
 }
 
 /// A worker that runs one incarnation of a store.
@@ -33,7 +36,7 @@ type PoolWorker = Client<ToStore, FromStore>;
 
 impl WorkerPool {
     pub(super) fn new(host: Weak<ConductorWorker>, is_simulated: bool) -> Self {
-        Self { host, is_simulated, last: 0, spare: BTreeMap::new(), assigned: BTreeMap::new() }
+        Self { host, is_simulated, last: 0, spare: SortedMap::new(), assigned: SortedMap::new() }
     }
 
     /// Returns whether the stores run in the conductor's worker.

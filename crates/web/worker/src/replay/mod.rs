@@ -3,12 +3,12 @@
 
 mod job;
 
-use std::{cell::Cell, collections::BTreeMap};
+use std::cell::Cell;
 
 use cluster::{HistoryChecker, HistoryEvent, replay::Playback};
 use js_sys::{ArrayBuffer, WebAssembly::Memory};
 use protocol::{COPY_PREFIX, JobRun, ReplayError, ReplayJob, ReplayResult};
-use types::{codec, time::VirtualTime};
+use types::{codec, sorted::SortedMap, time::VirtualTime};
 use wasm_bindgen::JsCast;
 use wasm_bindgen_futures::spawn_local;
 
@@ -33,7 +33,7 @@ const REPORT_INTERVAL_US: u64 = 200_000;
 const CONDUCTOR: port::Server<ToReplay, FromReplay> = port::Server::NEW;
 
 /// The runs that jobs are about. A run is `None` until its recording has been read.
-type Runs = BTreeMap<JobRun, Option<Playback>>;
+type Runs = SortedMap<JobRun, Option<Playback>>;
 
 thread_local! {
     /// Number of events to check before the checker state is saved again.

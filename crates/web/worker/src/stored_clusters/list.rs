@@ -1,7 +1,5 @@
 //! Lists the clusters in browser storage, without changing any.
 
-use std::collections::{BTreeMap, BTreeSet};
-
 use protocol::{
     ClusterName, OpenError,
     storage::{self, ClusterSummary, StoredCluster},
@@ -9,6 +7,7 @@ use protocol::{
 use types::{
     id::StoreId,
     release::{OLDEST_ENGINE, OtherRelease},
+    sorted::{SortedMap, SortedSet},
 };
 
 use super::{is_name_taken, list_databases, lock_if_closed};
@@ -48,10 +47,10 @@ pub(crate) async fn list_clusters() -> Result<Vec<StoredCluster>, DiskError> {
 
 /// Reads the saved state of all clusters, in the order of their names.
 pub(super) async fn read_all() -> Result<Vec<Stored>, DiskError> {
-    let names: BTreeSet<ClusterName> =
+    let names: SortedSet<ClusterName> =
         list_databases().await?.into_iter().map(|(cluster, _)| cluster).collect();
     let mut all = Vec::new();
-    let mut imports = BTreeMap::new();
+    let mut imports = SortedMap::new();
     for name in names {
         let contents = match read(&name).await {
             Ok(Some(loaded)) => {

@@ -7,14 +7,13 @@
 mod import;
 mod list;
 
-use std::collections::BTreeSet;
-
 use cluster::SavedCluster;
 use protocol::{ClusterName, StorageUse, storage};
 use raftstore::image::MemoryDisk;
 use types::{
     disk::{DiskImage, DiskWrite, RowOp},
     id::{StoreId, WriteSeq},
+    sorted::SortedSet,
 };
 use wasm_bindgen::JsCast;
 use web_sys::StorageEstimate;
@@ -213,7 +212,7 @@ pub(crate) async fn wipe_all_disks(cluster: &ClusterName) -> Result<(), DiskErro
 pub(crate) async fn list_stores(cluster: &ClusterName) -> Result<Vec<StoreId>, DiskError> {
     let databases = list_databases().await?.into_iter();
     let own = databases.filter(|(owner, _)| owner == cluster).filter_map(|(_, store)| store);
-    Ok(BTreeSet::from_iter(own).into_iter().collect())
+    Ok(SortedSet::from_iter(own).into_iter().collect())
 }
 
 /// Deletes a cluster, unless it is open. The original that it was imported from goes first, because

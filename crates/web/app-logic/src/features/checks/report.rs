@@ -1,12 +1,11 @@
 //! The *Checks* tab as plain data.
 
-use std::collections::BTreeSet;
-
 use frames::{Frame, Incident, IncidentKind};
 use i18n::{Key, key, message};
 use types::{
     event::EventId,
     id::StoreId,
+    sorted::SortedSet,
     time::VirtualTime,
     verdict::{Cause, HistoryCheck, HistoryVerdict, NonLinearizable, TraceStep, Violation},
 };
@@ -41,7 +40,7 @@ pub struct Report {
     pub incidents: Vec<IncidentView>,
     pub stall: Option<StallView>,
     /// The names of the injected bugs whose demos are offered.
-    pub bugs: BTreeSet<String>,
+    pub bugs: SortedSet<String>,
 }
 
 /// What the two checks have covered.

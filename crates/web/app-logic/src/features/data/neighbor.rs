@@ -1,10 +1,11 @@
 //! The keys of a region beside the displayed one, so that a split moves no key out of sight.
 
-use std::collections::BTreeMap;
-
 use frames::{Frame, NeighborTable};
 use i18n::message;
-use types::id::{RegionId, StoreId};
+use types::{
+    id::{RegionId, StoreId},
+    sorted::SortedMap,
+};
 
 use super::{
     Cell, Column, Contents, column_family_prefix, display_bytes, display_excerpt, recency,
@@ -20,7 +21,7 @@ pub struct Neighbor {
     /// The values of the replica that has applied the most.
     pub newest: Vec<Cell>,
     pub(super) is_before: bool,
-    cells: BTreeMap<StoreId, Vec<Cell>>,
+    cells: SortedMap<StoreId, Vec<Cell>>,
 }
 
 impl Neighbor {
@@ -29,7 +30,7 @@ impl Neighbor {
         let replicas = &region.replicas;
         let newest = replicas.iter().max_by_key(|replica| recency(replica, replicas))?.store;
         let expected = &table.rows.iter().find(|row| row.store == newest)?.values;
-        let mut cells: BTreeMap<StoreId, Vec<Cell>> = BTreeMap::new();
+        let mut cells: SortedMap<StoreId, Vec<Cell>> = SortedMap::new();
         for row in &table.rows {
             let values = row.values.iter().zip(expected).map(|(value, expected)| Cell {
                 value: value.as_ref().map(display_excerpt),

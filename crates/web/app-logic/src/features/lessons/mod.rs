@@ -7,9 +7,10 @@ mod requests;
 mod tasks;
 pub(crate) mod update;
 
-use std::{collections::BTreeMap, rc::Rc};
+use std::rc::Rc;
 
 use protocol::lesson::{Entry, Index, LessonView, Passage, Progress, StepState};
+use types::sorted::SortedMap;
 
 use crate::{
     Page,
@@ -28,7 +29,7 @@ pub struct Lessons {
     /// All lessons, or `None` until the index has been fetched.
     pub index: Option<Index>,
     /// The texts that have arrived for search, by the ID of their lesson.
-    pub(crate) passages: BTreeMap<String, Vec<Passage>>,
+    pub(crate) passages: SortedMap<String, Vec<Passage>>,
     /// Whether the search has asked for them since the lesson worker was last replaced.
     wants_passages: bool,
     /// The open lesson, as reported by its worker.

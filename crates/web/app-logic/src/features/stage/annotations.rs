@@ -1,9 +1,7 @@
 //! What the stage adds around the stores: the tints and cut lines of a partition, and the labels
 //! that take whatever space is free. A label that does not fit is shortened or left out.
 
-use std::collections::BTreeMap;
-
-use types::{id::StoreId, sort::SharedSort};
+use types::{id::StoreId, sort::SharedSort, sorted::SortedMap};
 
 use super::{
     actors::Actor,
@@ -49,7 +47,7 @@ pub struct Annotations {
     /// The lines that separate the groups of a partition.
     pub cuts: Vec<Vec<Point>>,
     /// The room for the counts of the stores that have no label.
-    pub counts: BTreeMap<StoreId, Rect>,
+    pub counts: SortedMap<StoreId, Rect>,
     /// The button that opens the menu of the selected store.
     pub menu_button: Option<Rect>,
     pub joint: Option<Slot>,
@@ -67,7 +65,7 @@ impl Annotations {
         let counters =
             || layout.places.iter().filter(|place| subjects.counters.contains(&place.store));
         let mut room = room_for_counts(layout, subjects.has_scheduler);
-        let counts: BTreeMap<StoreId, Rect> = counters()
+        let counts: SortedMap<StoreId, Rect> = counters()
             .filter(|place| place.label.is_none())
             .filter_map(|place| Some((place.store, place_count(layout, &mut room, place)?)))
             .collect();

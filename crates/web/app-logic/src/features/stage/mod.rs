@@ -23,9 +23,7 @@ pub(crate) mod targets;
 pub(crate) mod tool;
 mod traffic;
 
-use std::collections::BTreeSet;
-
-use types::id::StoreId;
+use types::{id::StoreId, sorted::SortedSet};
 
 use crate::features::map::StageMode;
 
@@ -52,11 +50,11 @@ pub use self::{
 pub struct PartitionTool {
     pub tool: Tool,
     /// The stores that the new partition separates from the others.
-    pub far_side: BTreeSet<StoreId>,
+    pub far_side: SortedSet<StoreId>,
     /// Whether the new partition replaces the current one instead of splitting its groups.
     pub replaces: bool,
     /// The stores selected as voters.
-    pub voters: BTreeSet<StoreId>,
+    pub voters: SortedSet<StoreId>,
     /// The target of [`Tool::Pick`], or `None` for its default.
     pub aimed: Option<StoreId>,
 }

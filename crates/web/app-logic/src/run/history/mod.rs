@@ -5,11 +5,10 @@ pub mod flight;
 mod headlines;
 pub mod timeline;
 
-use std::collections::BTreeMap;
-
 use frames::{FactFrame, Frame, ProcessStatus, StoreFrame, TimedAction, action::Action};
 use types::{
     id::StoreId,
+    sorted::SortedMap,
     time::{US_PER_MS, VirtualTime},
 };
 
@@ -28,7 +27,7 @@ pub struct History {
     /// The time of the first frame. What happened earlier, as before a reload, is not known here.
     pub known_since: Option<VirtualTime>,
     /// The stores whose workers have not responded in time.
-    pub(crate) late_stores: BTreeMap<StoreId, Lateness>,
+    pub(crate) late_stores: SortedMap<StoreId, Lateness>,
 }
 
 impl History {
@@ -95,7 +94,7 @@ impl History {
                 is_reported: false,
             });
         }
-        for (store, late) in &mut self.late_stores {
+        for (store, late) in self.late_stores.iter_mut() {
             if !late.is_reported && now.since(late.since) >= timeout {
                 late.is_reported = true;
                 self.feed.record_unresponsive_store(late.since, *store);

@@ -1,7 +1,5 @@
 //! *Learn*: the lessons, the figures, the challenges and the tools for instructors.
 
-use std::collections::BTreeMap;
-
 use app_logic::{
     Msg,
     features::{
@@ -16,6 +14,7 @@ use protocol::{
     BUILT_IN_SCENARIOS, OtherRun,
     lesson::{self, Index, Path},
 };
+use types::sorted::SortedMap;
 use ui::{Dialog, Tab, Tabs};
 use yew::prelude::*;
 
@@ -82,7 +81,7 @@ fn Lessons(IndexProps { index }: &IndexProps) -> Html {
     let open = use_selector(|page| page.session.origin.lesson().map(str::to_owned));
     let progress = use_selector(|page| {
         let ids = page.lessons.all().map(|lesson| &lesson.id);
-        ids.map(|id| (id.clone(), saved_progress(page, id))).collect::<BTreeMap<_, _>>()
+        ids.map(|id| (id.clone(), saved_progress(page, id))).collect::<SortedMap<_, _>>()
     });
     let note = |lesson: &lesson::Entry| match progress.get(&lesson.id) {
         Some(saved) if saved.is_finished => format!("✓ {}", t.t(key!("lesson-finished"))),

@@ -1,7 +1,8 @@
-use std::{collections::BTreeSet, rc::Rc};
+use std::rc::Rc;
 
 use app_logic::features::stage::{Glyph, Rect, Traffic};
 use i18n::key;
+use types::sorted::SortedSet;
 use yew::prelude::*;
 
 use crate::hooks::use_translation;
@@ -17,7 +18,7 @@ pub(super) struct LegendProps {
 #[component]
 pub(super) fn Legend(props: &LegendProps) -> Html {
     let t = use_translation();
-    let seen = use_mut_ref(BTreeSet::new);
+    let seen = use_mut_ref(SortedSet::new);
     seen.borrow_mut().extend(props.traffic.unexplained_glyphs());
     if props.is_hidden {
         return Html::default();

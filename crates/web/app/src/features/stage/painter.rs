@@ -2,7 +2,6 @@
 
 use std::{
     cell::RefCell,
-    collections::BTreeMap,
     f64::consts::{FRAC_PI_2, TAU},
     rc::Rc,
 };
@@ -11,7 +10,7 @@ use app_logic::features::stage::{
     Dot, FlowLine, Glyph, Layout, Parcel, ParcelKind, Picture, Point, Rect, Span, SpanStyle,
     TimerRing,
 };
-use types::raft::Term;
+use types::{raft::Term, sorted::SortedMap};
 use ui::browser::window;
 use wasm_bindgen::JsCast;
 use web_sys::{CanvasRenderingContext2d, HtmlCanvasElement, Path2d};
@@ -65,7 +64,7 @@ pub(super) struct Painter {
     context: CanvasRenderingContext2d,
     layout: Rc<Layout>,
     palette: Palette,
-    glyphs: RefCell<BTreeMap<Glyph, Option<Path2d>>>,
+    glyphs: RefCell<SortedMap<Glyph, Option<Path2d>>>,
     /// The area of the previous picture.
     painted: Rect,
 }
