@@ -15,7 +15,7 @@ use yew::prelude::*;
 
 use super::open_file::OpenFile;
 use crate::{
-    features::commands::CommandMenuItem,
+    features::{commands::CommandMenuItem, notices::DownloadWarning},
     hooks::{use_dispatch, use_selector, use_translation},
 };
 
@@ -38,6 +38,8 @@ pub(super) fn SettingsMenu() -> Html {
         <Menu class="settings-menu" anchor="settings-button" label={t.t(key!("settings-title"))}
             onclose={dispatch.on(Msg::Close)}>
             <Appearance />
+            // The menu covers the notices, and choosing a language may start a download.
+            <DownloadWarning />
             <MenuSeparator />
             <p class="settings-menu__cluster">
                 { t.t(key!("settings-cluster")) }
