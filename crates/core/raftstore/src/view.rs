@@ -78,11 +78,21 @@ impl Store {
         Fact { cause: self.last_event, waited_for: None, region, body: FactBody::Data(report) }
     }
 
-    /// Returns a view of the store's state for the UI and for tests.
+    /// Returns a view of the store's state, with its newest entries and first keys.
     #[must_use]
     pub fn view(&self) -> StoreView {
+        self.view_with_items(MAX_VIEW_ITEMS)
+    }
+
+    /// Like [`Store::view`], but without entries and keys. The page polls this, and shows neither.
+    #[must_use]
+    pub fn outline(&self) -> StoreView {
+        self.view_with_items(0)
+    }
+
+    fn view_with_items(&self, items: u64) -> StoreView {
         let heartbeat_ticks = self.options.heartbeat_ticks;
-        let peers = self.peers.values().map(|peer| peer_view(peer, heartbeat_ticks));
+        let peers = self.peers.values().map(|peer| peer_view(peer, heartbeat_ticks, items));
         StoreView {
             store: self.id,
             incarnation: self.incarnation,
@@ -94,16 +104,16 @@ impl Store {
     }
 }
 
-fn peer_view(peer: &Peer, heartbeat_ticks: u32) -> PeerView {
+fn peer_view(peer: &Peer, heartbeat_ticks: u32, items: u64) -> PeerView {
     let raft = &peer.raft;
     let log = raft.log();
-    let shown_from = LogIndex::new((log.last_index().get() + 1).saturating_sub(MAX_VIEW_ITEMS));
+    let shown_from = LogIndex::new((log.last_index().get() + 1).saturating_sub(items));
     let newest = log.entries(shown_from.max(log.first_index()), log.last_index());
     let entry_view = |entry: &types::raft::Entry| LogEntryView {
         entry: entry.clone(),
         proposal: decode_proposal(entry),
     };
-    let data = peer.data.iter().take(MAX_VIEW_ITEMS as usize);
+    let data = peer.data.iter().take(items as usize);
     PeerView {
         region: peer.region.clone(),
         peer: peer.meta.id,

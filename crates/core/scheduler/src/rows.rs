@@ -66,16 +66,24 @@ pub fn fields(row: &Row) -> Vec<Field> {
     }
 }
 
-/// Decodes all rows of a disk for display.
+/// The longest row whose bytes a [`RowsView`] has.
+const MAX_LISTED_ROW_BYTES: usize = 512;
+
+/// Decodes all rows of a disk for display. The result does not grow with the length of the values.
 #[must_use]
 pub fn rows_view(store: StoreId, image: DiskImage) -> RowsView {
-    RowsView { store, rows: image.rows.into_iter().map(row_view).collect() }
+    let mut rows: Vec<RowView> = image.rows.into_iter().map(row_view).collect();
+    for view in rows.iter_mut().filter(|view| view.size > MAX_LISTED_ROW_BYTES) {
+        view.row.value.bytes = bytes::Bytes::new();
+    }
+    RowsView { store, rows }
 }
 
 /// Decodes one row for display.
 #[must_use]
 pub fn row_view(row: Row) -> RowView {
-    RowView { key: rows::tinykv_key(&row.key), fields: fields(&row), row }
+    let size = row.value.bytes.len();
+    RowView { key: rows::tinykv_key(&row.key), fields: fields(&row), size, row }
 }
 
 fn decode_fields(key: SchedulerKey, bytes: &[u8]) -> Result<Vec<Field>, Stop> {
@@ -215,6 +223,17 @@ pub(crate) const fn corrupt_row_error(reason: String) -> Stop {
 #[cfg(test)]
 mod tests {
     use super::*;
+
+    #[test]
+    fn view_of_a_disk_has_only_the_beginning_of_a_value() {
+        let key = RowKey::Data { cf: types::store::ColumnFamily::Default, key: "k".into() };
+        let row = rows::encode(key, &Content::Data("键".repeat(100_000).into()));
+        let size = row.value.bytes.len();
+        let view = rows_view(StoreId::new(1), DiskImage { rows: vec![row] });
+        assert!(types::codec::encode(&view).len() < 1_000);
+        assert_eq!(view.rows[0].size, size);
+        assert_eq!(view.rows[0].fields[2], text_field("value", "键".repeat(170) + "…"));
+    }
 
     #[test]
     fn disk_format_is_unchanged() {

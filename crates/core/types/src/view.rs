@@ -287,7 +287,10 @@ pub struct RowsView {
 /// A row with its decoded fields.
 #[derive(Debug, Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct RowView {
+    /// In a [`RowsView`], a long row has only its checksum, and not its bytes.
     pub row: Row,
+    /// The number of the row's bytes.
+    pub size: usize,
     /// The key under which TinyKV would store this row.
     pub key: Bytes,
     /// The row's decoded fields. Empty if the row is corrupt.

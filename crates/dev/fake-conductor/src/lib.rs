@@ -247,7 +247,7 @@ impl FakeConductor {
     fn query(&mut self, query: Query) -> Option<Result<Answer, QueryError>> {
         Some(match query {
             Query::Store(store) => match self.sim.server(store).and_then(Server::store) {
-                Some(running) => Ok(Answer::Store(Box::new(running.view()))),
+                Some(running) => Ok(Answer::Store(Box::new(running.outline()))),
                 None => Err(QueryError::Unresponsive { store }),
             },
             Query::Rows(store) => match self.sim.disk(store) {

@@ -413,7 +413,7 @@ pub enum Run {
 /// A read-only request from the page.
 #[derive(Debug, Clone, Copy, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Query {
-    /// A store's full state. Fails while the store is down or unresponsive.
+    /// A store's state, without its entries and keys. Fails if the store is down or unresponsive.
     Store(StoreId),
     /// The rows on a store's disk. Works even while the store is down.
     Rows(StoreId),

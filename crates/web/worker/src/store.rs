@@ -77,7 +77,7 @@ impl StoreWorker {
             ToStore::View(question) => {
                 let server = self.server.borrow();
                 let store = server.as_ref().and_then(Server::store);
-                let view = store.map(|store| Box::new(store.view()));
+                let view = store.map(|store| Box::new(store.outline()));
                 CONDUCTOR.send(&FromStore::View(question, view));
             }
             ToStore::Hash(question) => {

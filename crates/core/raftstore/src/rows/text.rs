@@ -18,6 +18,8 @@ const MAX_COMMANDS_SHOWN: usize = 16;
 const MAX_CHANGES_SHOWN: usize = 4;
 /// The maximum number of characters shown for a key or value in a command.
 const MAX_TEXT_CHARS: usize = 24;
+/// The maximum number of bytes shown of a user's value. Fields are saved beside the row's bytes.
+const MAX_VALUE_BYTES: usize = 512;
 
 /// Escapes arbitrary bytes as a string, such that distinct inputs yield distinct outputs. Valid
 /// UTF-8 is preserved, except that a backslash becomes `\\`. Control characters and invalid UTF-8
@@ -141,10 +143,20 @@ pub(super) fn fields(key: &RowKey, content: &Content) -> Vec<Field> {
             vec![
                 text_field("cf", cf.name().to_owned()),
                 text_field("key", escape_bytes(key)),
-                text_field("value", escape_bytes(value)),
+                text_field("value", value_excerpt(value)),
             ]
         }
     }
+}
+
+fn value_excerpt(value: &[u8]) -> String {
+    if value.len() <= MAX_VALUE_BYTES {
+        return escape_bytes(value);
+    }
+    // A character has at most three continuation bytes.
+    let starts_character = |at: &usize| value[*at] & 0xc0 != 0x80;
+    let end = (MAX_VALUE_BYTES - 3..=MAX_VALUE_BYTES).rfind(starts_character);
+    escape_bytes(&value[..end.unwrap_or(MAX_VALUE_BYTES)]) + "…"
 }
 
 fn number_field(name: &'static str, value: u64) -> Field {

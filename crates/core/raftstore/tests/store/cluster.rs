@@ -41,6 +41,11 @@ fn bootstrapped_cluster_elects_leader_and_serves_commands() {
         assert_eq!(view.applied, LogIndex::new(13));
         assert_eq!(view.flushed, view.applied);
         assert_eq!(view.data, [pair("b", ""), pair("c", "3")]);
+        let outline = env.node(n).store.as_ref().expect("store should be up").outline();
+        assert_eq!(
+            outline.peers,
+            [types::view::PeerView { log: Vec::new(), data: Vec::new(), ..view }]
+        );
     }
     assert_eq!(audit::check(&env.disk_images()).findings, []);
 }

@@ -139,7 +139,7 @@ impl Live {
         let is_running =
             self.conductor.running_stores().iter().any(|(running, _)| *running == store);
         if is_running && let Some(simulated) = self.memory.server(store).and_then(Server::store) {
-            return send_answer(id, Ok(Answer::Store(Box::new(simulated.view()))));
+            return send_answer(id, Ok(Answer::Store(Box::new(simulated.outline()))));
         }
         if !is_running || !self.send_to_store(store, &ToStore::View(question)) {
             return send_answer(id, Err(QueryError::Unresponsive { store }));

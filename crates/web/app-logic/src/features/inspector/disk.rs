@@ -180,14 +180,14 @@ fn disk_fields(store: &StoreFrame, disk: &RowsView) -> Vec<Field> {
 
 impl DiskRow {
     fn new(view: &RowView, before: Option<&RowsView>) -> Self {
-        let RowView { row, key, fields } = view;
+        let RowView { row, size, key, fields } = view;
         Self {
             table: row.key.table().name(),
             key: hex(key),
             short_key: abbreviated_hex(key),
             meaning: truncate(&describe_row(row, fields), MAX_VALUE_CHARS),
             values: truncate(&format_fields(fields), MAX_VALUE_CHARS),
-            size: row.value.bytes.len(),
+            size: *size,
             crc: row.value.crc,
             change: before.and_then(|before| match find_row(before, &row.key) {
                 None => Some(ChangeKind::Added),
@@ -296,7 +296,7 @@ mod tests {
     fn disk(crc: u32) -> RowsView {
         let rows = [RowKey::LastWrite, RowKey::RaftState { region: RegionId::new(1) }].map(|key| {
             let row = Row { key, value: RowValue { bytes: Bytes::new(), crc } };
-            RowView { row, key: Bytes::new(), fields: Vec::new() }
+            RowView { row, size: 0, key: Bytes::new(), fields: Vec::new() }
         });
         RowsView { store: StoreId::new(1), rows: rows.into() }
     }

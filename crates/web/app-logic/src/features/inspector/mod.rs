@@ -43,6 +43,10 @@ const IDLE_POLL_INTERVAL_MS: f64 = 1_000.0;
 /// How often a disk is read while the frames show no write. A write or an injected fault can reach
 /// the real disk after its frame.
 const MAX_IDLE_DISK_READS: u32 = 3;
+/// Each read loads the whole disk. To keep its share of the CPU constant, the next one waits a
+/// real millisecond for every so many bytes, of which a row counts for at least `ROW_COST_BYTES`.
+const DISK_BYTES_PER_MS: usize = 8_000;
+const ROW_COST_BYTES: usize = 2_000;
 /// An unanswered query is sent again after this many real milliseconds.
 const QUERY_TIMEOUT_MS: f64 = 2_000.0;
 /// Maximum number of consecutive unanswered queries before a running store is shown as
@@ -94,6 +98,8 @@ pub struct Inspector {
     /// The number of consecutive queries that a running store has not answered.
     missed_queries: u32,
     is_waiting: bool,
+    /// How long to wait before the disk is read again, in real milliseconds.
+    disk_pause_ms: f64,
     polled_store: Option<StoreId>,
     polled_ms: f64,
     polled_version: Option<u64>,
@@ -123,6 +129,13 @@ impl Inspector {
         self.refresh();
     }
 
+    fn set_rows(&mut self, disk: RowsView) {
+        let bytes: usize = disk.rows.iter().map(|row| row.size.max(ROW_COST_BYTES)).sum();
+        self.disk_pause_ms = (bytes / DISK_BYTES_PER_MS) as f64;
+        self.rows = Some(disk);
+        self.error = None;
+    }
+
     /// Makes the next poll due at once.
     const fn refresh(&mut self) {
         self.polled_version = None;
@@ -134,12 +147,13 @@ impl Inspector {
     /// the same, polling slows down, and stops for a disk.
     fn due_query(&mut self, store: StoreId, tab: Tab, version: u64, real_ms: f64) -> Option<Query> {
         let waited = real_ms - self.polled_ms;
+        let pause_ms = if tab == Tab::Disk { self.disk_pause_ms } else { 0.0 };
         let is_waiting = self.is_waiting && waited < QUERY_TIMEOUT_MS;
         let is_unchanged = self.polled_version == Some(version);
         let has_disk = tab == Tab::Disk && self.rows.is_some() && self.error.is_none();
         let is_settled = has_disk && self.idle_polls >= MAX_IDLE_DISK_READS;
         let is_idle = is_unchanged && (is_settled || waited < IDLE_POLL_INTERVAL_MS);
-        if is_waiting || waited < POLL_INTERVAL_MS || is_idle {
+        if is_waiting || waited < POLL_INTERVAL_MS.max(pause_ms) || is_idle {
             return None;
         }
         self.polled_ms = real_ms;
@@ -205,7 +219,15 @@ pub fn unavailable_reason(page: &Page) -> Message {
 
 #[cfg(test)]
 mod tests {
+    use bytes::Bytes;
+    use frames::{RegionFrame, ReplicaFrame, Standing};
     use protocol::{FromConductor, ToConductor};
+    use types::{
+        data::DataSummary,
+        disk::{Row, RowKey, RowValue},
+        raft::{LogIndex, Term},
+        view::RowView,
+    };
 
     use super::*;
     use crate::{
@@ -268,6 +290,51 @@ mod tests {
         assert_eq!(reads, MAX_IDLE_DISK_READS);
         frame.stores[0].written = frame.stores[0].written.next();
         assert!(polls(&mut inspector, store_version(&frame, STORE, Tab::Disk), 10_000.0));
+    }
+
+    #[test]
+    fn larger_disk_is_read_less_often() {
+        let reads = |rows, size| {
+            let value = RowValue { bytes: Bytes::new(), crc: 0 };
+            let row = Row { key: RowKey::StoreIdent, value };
+            let view = RowView { row, size, key: Bytes::new(), fields: Vec::new() };
+            let mut inspector = Inspector::default();
+            inspector.set_rows(RowsView { store: STORE, rows: vec![view; rows] });
+            inspector.refresh();
+            (0..200).filter(|at| polls(&mut inspector, *at, 50.0 * *at as f64)).count()
+        };
+        assert_eq!([reads(100, 20), reads(10_000, 20), reads(40, 1_000_000)], [40, 4, 2]);
+    }
+
+    #[test]
+    fn only_small_disks_are_all_read_before_an_action() {
+        let reads = |keys, bytes| {
+            let mut frame = frame(1_000);
+            let data = Some(DataSummary { keys, bytes, first: Vec::new() });
+            let replica = ReplicaFrame {
+                store: STORE,
+                role: None,
+                standing: Standing::Voter,
+                applied: LogIndex::ZERO,
+                data,
+                own_region: None,
+            };
+            frame.regions = vec![RegionFrame {
+                region: frame.region.clone(),
+                leader: None,
+                term: Term::ZERO,
+                size: None,
+                learners: Vec::new(),
+                joint: None,
+                is_frozen: false,
+                lacks_store: false,
+                without_quorum: Vec::new(),
+                replicas: vec![replica],
+            }];
+            let crash = InspectorMsg::BeforeAction(Action::Crash { store: STORE });
+            sent(&dispatch(&mut open_page(frame), crash)).len()
+        };
+        assert_eq!([reads(100, 2_000), reads(5_000, 100_000), reads(2, 2_000_000)], [5, 1, 1]);
     }
 
     #[test]

@@ -1,10 +1,10 @@
 //! Handles actions on stores: selecting, inspecting, crashing and injecting bugs.
 
-use frames::{action::Action, permission::Permission};
+use frames::{Frame, action::Action, permission::Permission};
 use protocol::{Answer, Query, QueryError};
 use types::{id::StoreId, raft::LogIndex, view::RowsView};
 
-use super::{DisksBefore, MAX_MISSED_QUERIES};
+use super::{DisksBefore, MAX_MISSED_QUERIES, ROW_COST_BYTES};
 use crate::{
     Overlay,
     features::{
@@ -18,6 +18,8 @@ use crate::{
 
 /// Above this commit index, the disks may be large, so only one of them is read before an action.
 const MAX_COMMIT_TO_READ_ALL_DISKS: LogIndex = LogIndex::new(1_000);
+/// Likewise for the data of all replicas, in bytes.
+const MAX_BYTES_TO_READ_ALL_DISKS: u64 = 1_500_000;
 
 /// A user action on a store.
 #[derive(Debug, Clone, PartialEq)]
@@ -135,10 +137,7 @@ impl Inspector {
                 self.error = None;
                 self.missed_queries = 0;
             }
-            Ok(Answer::Rows(rows)) => {
-                self.rows = Some(rows);
-                self.error = None;
-            }
+            Ok(Answer::Rows(rows)) => self.set_rows(rows),
             Ok(_) => {}
             Err(QueryError::Unresponsive { store })
                 if session.cluster().is_up(store) && self.missed_queries < MAX_MISSED_QUERIES =>
@@ -162,8 +161,9 @@ impl Inspector {
             return;
         }
         let cluster = session.cluster();
-        let is_large =
-            cluster.has_workload() || cluster.commit_index() > MAX_COMMIT_TO_READ_ALL_DISKS;
+        let is_large = cluster.has_workload()
+            || cluster.commit_index() > MAX_COMMIT_TO_READ_ALL_DISKS
+            || cluster.frame.map_or(0, data_bytes) > MAX_BYTES_TO_READ_ALL_DISKS;
         for store in cluster.stores() {
             if !is_large || Some(store) == action.store().or(session.selected()) {
                 requests.push(Request::Query(Purpose::RowsBefore, Query::Rows(store)));
@@ -172,4 +172,11 @@ impl Inspector {
         let at = session.frame().map(|frame| frame.now).unwrap_or_default();
         self.before = Some(DisksBefore { action, at, disks: Vec::new() });
     }
+}
+
+/// The size of the keys and values on all disks, with short rows counted at their cost.
+fn data_bytes(frame: &Frame) -> u64 {
+    let replicas = frame.regions.iter().flat_map(|region| &region.replicas);
+    let summaries = replicas.filter_map(|replica| replica.data.as_ref());
+    summaries.map(|data| data.bytes.max(data.keys * ROW_COST_BYTES as u64)).sum()
 }

@@ -340,7 +340,7 @@ fn answer_query(playback: &Playback, query: Query) -> Result<Answer, QueryError>
                 .server(store)
                 .and_then(Server::store)
                 .ok_or(QueryError::Unresponsive { store })?;
-            Ok(Answer::Store(Box::new(running.view())))
+            Ok(Answer::Store(Box::new(running.outline())))
         }
         Query::Rows(store) => {
             let image = playback.disk(store).ok_or(QueryError::NoSuchStore { store })?;
