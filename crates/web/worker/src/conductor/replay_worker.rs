@@ -10,6 +10,7 @@ use port::Client;
 use protocol::{FromConductor, JobRun, OtherRun, ReplayError, ReplayJob, RequestId};
 use types::{
     sorted::{SortedMap, SortedSet},
+    store::Command,
     time::VirtualTime,
     verdict::{HistoryCheck, HistoryVerdict},
 };
@@ -39,6 +40,9 @@ const MAX_FOLLOWED_EVENTS: usize = 1_250;
 /// Maximum number of history events that the worker replays to resume following. A longer replay
 /// would block the linearizability check.
 const MAX_BACKLOG_EVENTS: usize = 1 << 16;
+/// For these two limits, a write counts as one more event for every so many bytes of its value. The
+/// worker keeps another copy of each value for each store.
+const VALUE_BYTES_PER_EVENT: usize = 256;
 /// Maximum size of the chunks buffered for the worker, in bytes. Beyond that, the next job reads
 /// the whole recording again.
 const MAX_BUFFERED_BYTES: usize = 2 << 20;
@@ -290,7 +294,8 @@ impl ReplayWorker {
     /// Only one batch is in flight at a time. Each response wakes the conductor, so without this
     /// limit the responses could pile up and delay messages from the page.
     pub(super) fn append_history(&mut self, history: History, real_us: u64, is_advancing: bool) {
-        self.recent_events = self.recent_events.saturating_add(history.events.len());
+        let cost = history.events.iter().map(replay_cost).sum();
+        self.recent_events = self.recent_events.saturating_add(cost);
         self.has_gap |= history.skipped > 0 || self.history.len() > MAX_HISTORY_EVENTS;
         if self.has_gap {
             self.history.clear();
@@ -383,6 +388,17 @@ impl ReplayWorker {
             },
         });
         worker
+    }
+}
+
+/// What it takes to follow `event`, in ordinary events.
+fn replay_cost(event: &HistoryEvent) -> usize {
+    match event {
+        HistoryEvent::Invoked {
+            command: Command::Put { value, .. } | Command::Append { value, .. },
+            ..
+        } => 1 + value.len() / VALUE_BYTES_PER_EVENT,
+        _ => 1,
     }
 }
 
@@ -479,5 +495,21 @@ mod tests {
         assert!(replay.has_recording());
         replay.buffer_chunk(&Bytes::from_static(&[0]));
         assert!(!replay.has_recording());
+    }
+
+    #[test]
+    fn large_values_are_not_followed() {
+        for (bytes, is_followed) in [(4_096, true), (1_000_000, false)] {
+            let event = HistoryEvent::Invoked {
+                client: UI_CLIENT,
+                operation: OperationId::new(1),
+                at: VirtualTime::ZERO,
+                command: Command::put("k", vec![0; bytes]),
+            };
+            let mut replay = busy_worker();
+            replay.append_history(History { events: vec![event], ..History::default() }, 0, true);
+            replay.catch_up_if_due(1, VirtualTime::new(1));
+            assert_eq!(replay.queued.pop_front().is_some(), is_followed, "{bytes}");
+        }
     }
 }
