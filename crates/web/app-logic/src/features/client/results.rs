@@ -161,11 +161,16 @@ fn describe_commit(frame: &Frame, operation: &OperationFrame) -> Message {
 }
 
 fn format_pairs(pairs: &[(Bytes, Bytes)]) -> String {
-    let pairs: Vec<String> = pairs
-        .iter()
-        .map(|(key, value)| format!("{} = {}", display_bytes(key), display_value(value)))
-        .collect();
-    truncate(&pairs.join(", "), MAX_SCAN_CHARS)
+    let mut text = String::new();
+    for (key, value) in pairs {
+        // A character has at most four bytes.
+        if text.len() > 4 * MAX_SCAN_CHARS {
+            break;
+        }
+        let separator = if text.is_empty() { "" } else { ", " };
+        text.extend([separator, &display_bytes(key), " = ", &display_value(value)]);
+    }
+    truncate(&text, MAX_SCAN_CHARS)
 }
 
 fn attempts(frame: &Frame, operation: &OperationFrame) -> Vec<Message> {
