@@ -59,6 +59,10 @@ fn search(
     };
     let mut drafts = Vec::new();
     for (settings, style, rehearses) in conditional.chain([(story.settings, Style::Timed, false)]) {
+        // What a workload writes depends on the timing, so every condition would only time out.
+        if story.has_workload && style != Style::Timed {
+            continue;
+        }
         if !rehearses && drafts.iter().any(|draft| flaws(draft) == 0) {
             break;
         }

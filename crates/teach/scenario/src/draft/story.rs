@@ -32,6 +32,7 @@ pub(super) struct Story {
     pub(super) chapters: Vec<Chapter>,
     /// Whether there is time to run its script several times over.
     pub(super) is_short: bool,
+    pub(super) has_workload: bool,
 }
 
 /// The way to one stage.
@@ -95,8 +96,8 @@ impl Story {
             .iter()
             .flat_map(|chapter| &chapter.actions)
             .any(|(action, _)| matches!(action, Action::Workload(_)));
-        let is_short = reader.chapters.len() <= MAX_SHORT_CHAPTERS && !has_workload;
-        Ok(Self { settings, chapters: reader.chapters, is_short })
+        let is_short = reader.chapters.len() <= MAX_SHORT_CHAPTERS;
+        Ok(Self { settings, chapters: reader.chapters, is_short, has_workload })
     }
 }
 

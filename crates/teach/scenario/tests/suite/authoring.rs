@@ -191,3 +191,14 @@ fn damaged_or_oversized_script_is_refused() {
         assert!(error.to_string().starts_with("the link contains no"), "{error}");
     }
 }
+
+#[test]
+fn run_with_a_workload_is_timed_without_a_search() {
+    let mut run = scenario::Run::new(types::settings::Settings::default(), RULE_REGISTRIES);
+    for line in ["run 2 s", "workload per_second = 1", "workload off", "run 1 s"] {
+        run.execute(&Line::try_from(line.to_owned()).expect(line)).expect(line);
+    }
+    let recording = run.recording().expect("invalid recording");
+    let draft = scenario::draft::write(recording, RULE_REGISTRIES).expect("no script");
+    assert!(draft.is_timed && draft.stages.iter().all(|stage| stage.differences.is_empty()));
+}
