@@ -22,6 +22,7 @@ use types::{
 use crate::{
     Condition, Goal, GoalError, Line,
     limit::{TOO_LONG, first_line_past_limit},
+    line_index::LineIndex,
 };
 
 /// A scripted run. With a goal it is a challenge, and with steps it is a lesson.
@@ -73,11 +74,6 @@ struct SpannedScripts {
 
     #[serde(default)]
     stages: Vec<FigureStage<Spanned<String>>>,
-}
-
-/// Returns the 1-based line number of byte offset `at`.
-fn line_number_at(text: &str, at: usize) -> u32 {
-    text.bytes().take(at).fold(1, |line, byte| line + u32::from(byte == b'\n'))
 }
 
 /// Setting overrides, keyed by setting name. As in URL parameters, a value is either a number or
@@ -301,7 +297,7 @@ impl ReadError {
     pub(crate) fn at(file: &str, text: &str, at: usize, problem: FileProblem) -> Self {
         Self::Invalid {
             file: file.to_owned(),
-            line: line_number_at(text, at),
+            line: LineIndex::new(text).number_at(at),
             problem: Box::new(problem),
         }
     }
@@ -374,13 +370,6 @@ fn key_offset(file: &str, key: &str) -> usize {
     if offset < file.len() { offset } else { find_from(file, 0, key) }
 }
 
-/// Returns the line number in the file `text` at which the script line `line` of step `step`
-/// appears. If the line is not found, returns the line number at which the step starts.
-pub(crate) fn line_number_in_step(text: &str, step: usize, line: &str) -> u32 {
-    let location = Location::Line { step: Some(step), text: line.to_owned() };
-    line_number_at(text, location.byte_offset_in(text))
-}
-
 impl Scenario {
     /// Parses and validates a scenario file.
     ///
@@ -395,12 +384,10 @@ impl Scenario {
         let to_read_error = |error| ReadError::from_toml_error(file, text, error);
         let mut scenario: Self = toml::from_str(text).map_err(to_read_error)?;
         let SpannedScripts { before, stages } = toml::from_str(text).map_err(to_read_error)?;
-        scenario.line_numbers =
-            before.iter().map(|line| line_number_at(text, line.span().start)).collect();
-        let stages: Vec<FigureStage<u32>> = stages
-            .iter()
-            .map(|stage| stage.map(|line| line_number_at(text, line.span().start)))
-            .collect();
+        let index = LineIndex::new(text);
+        let number = |line: &Spanned<String>| index.number_at(line.span().start);
+        scenario.line_numbers = before.iter().map(number).collect();
+        let stages: Vec<FigureStage<u32>> = stages.iter().map(|stage| stage.map(number)).collect();
         // A separator is not in the file, and cannot fail.
         scenario.line_numbers.extend(join_scripts(&stages, &0));
         if let Some(index) = first_line_past_limit(scenario.before.iter().chain(&scenario.sequel()))

@@ -7,8 +7,7 @@ use teach_types::{
 };
 
 use crate::{
-    Changes, FileProblem, Instruction, LessonStep, Line, ReadError, Scenario,
-    file::line_number_in_step,
+    Changes, FileProblem, Instruction, LessonStep, Line, ReadError, Scenario, line_index::LineIndex,
 };
 
 /// A scenario file that is a lesson. Its steps are those of the file, and then a summary.
@@ -120,12 +119,13 @@ impl LessonFile {
             stages: Vec::new(),
             line_numbers: self.scenario.line_numbers.clone(),
         };
+        let line_index = LineIndex::new(&self.text);
         for (index, step) in steps.iter().enumerate().skip(first) {
             let mut lines: Vec<String> = step.setup.iter().map(Line::text).collect();
             let count = if index < target { usize::MAX } else { tasks_done };
             lines.extend(step.tasks().iter().take(count).flat_map(TaskScript::lines));
             for line in lines {
-                script.line_numbers.push(line_number_in_step(&self.text, index, &line));
+                script.line_numbers.push(line_index.number_in_step(index, &line));
                 script.lines.push(line);
             }
         }

@@ -25,6 +25,7 @@ mod hosted;
 mod instruction;
 mod lesson;
 mod limit;
+mod line_index;
 mod parse;
 mod run;
 mod script;

@@ -350,6 +350,9 @@ fn picture_has_the_title_and_only_a_caption_that_applies() {
 #[test]
 fn each_panel_shows_its_own_stage() {
     let panels = PrintedPanel::all(&drop_file(FIGURE).page);
+    // A copy for each panel would take the square of the number of stages.
+    let figure = |nth: usize| panels[nth].model.session.recording().expect("no figure");
+    assert!(std::ptr::eq(figure(0), figure(1)));
     let describe = |panel: &PrintedPanel| {
         let cluster = panel.model.cluster();
         let leader = cluster.leader().expect("a leader").id;

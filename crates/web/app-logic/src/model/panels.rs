@@ -1,6 +1,8 @@
 //! A figure as panels for printing. Each panel is a page of its own that displays one stage, so it
 //! is drawn by the same components as the figure.
 
+use std::rc::Rc;
+
 use protocol::figure::Panel;
 
 use crate::{Model, Page, features::map::StageMode, run::Player};
@@ -22,7 +24,8 @@ impl PrintedPanel {
     /// One panel for each stage that the displayed figure has reached.
     #[must_use]
     pub fn all(page: &Page) -> Vec<Self> {
-        let Some(figure) = page.session.recording() else {
+        let Some(figure) = page.session.player().and_then(|player| player.recording.as_ref())
+        else {
             return Vec::new();
         };
         let mut stores = figure.stage_frames.iter().flat_map(|frame| &frame.stores);
@@ -33,7 +36,7 @@ impl PrintedPanel {
             shown.appearance = page.appearance.clone();
             shown.stage.mode = page.stage.mode;
             let mut player = Player::new(frame.clone().into(), false);
-            player.recording = Some(Box::new(figure.clone()));
+            player.recording = Some(Rc::clone(figure));
             shown.session.replace_player(Some(player));
             shown.session.selected = None;
             Self {

@@ -110,7 +110,7 @@ impl Session {
         let frame = opening_frame.unwrap_or_else(|| Frame::clone(&newest));
         let shown = frame.now;
         self.replace_player(Some(Player {
-            recording: Some(Box::new(recording)),
+            recording: Some(recording.into()),
             ..Player::new(newest, resumes)
         }));
         self.changes.extend([SessionChange::Run, SessionChange::Opened, SessionChange::Position]);

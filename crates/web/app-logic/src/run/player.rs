@@ -21,7 +21,7 @@ const MAX_NORMAL_ELECTION_TIMEOUT_MS: u64 = 10_000;
 pub struct Player {
     pub(crate) frame: Rc<Frame>,
     /// `None` for the past of the cluster.
-    pub(crate) recording: Option<Box<Recording>>,
+    pub(crate) recording: Option<Rc<Recording>>,
     /// The steps of an operation. While there are any, they replace the waypoints of the recording.
     pub(super) steps: Vec<Waypoint>,
     /// `None` after the user has sought freely.
