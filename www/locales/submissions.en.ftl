@@ -6,6 +6,7 @@ submissions-title = Check submissions
 submissions-intro = Paste your students' links to see who reached the goal.
 submissions-list = Names and links
 submissions-list-example = Group 01, https://…
+submissions-list-held = Your list is too long to show here, but all of it is checked, followed by any rows that you add above. Lines: { $count }.
 submissions-list-help = One submission per line. Paste from a spreadsheet, or drop a CSV file.
 submissions-embed = Challenge
 submissions-embed-example = https://…?scenario=…
@@ -22,6 +23,7 @@ submissions-check = Check links
 
 submissions-no-links = No run links found. A run link contains #run=.
 submissions-list-too-large = The list is too large. Check at most { $limit } MB at a time.
+submissions-too-many-links = The list has too many links. Check at most { $limit } at a time.
 submissions-too-many-rows = The list has too many rows. Check at most { $limit } at a time, including empty ones.
 submissions-ambiguous-quote = Row { $row } has a quotation mark (") that is closed only on a later line, so it is unclear where the row ends. Remove such marks, or the line breaks in that cell.
 submissions-list-workbook = { $file } is a workbook or an archive. Save the sheet as “CSV UTF-8”, or paste its cells.

@@ -6,6 +6,7 @@ submissions-title = 检查作业
 submissions-intro = 粘贴学生提交的链接，查看谁达到了目标。
 submissions-list = 姓名和链接
 submissions-list-example = 第 1 组, https://…
+submissions-list-held = 列表太长，不在此显示，但会检查全部 { $count } 行，再检查你在上方添加的行。
 submissions-list-help = 每行一份，可直接从表格复制，也可以拖入 CSV 文件。
 submissions-embed = 挑战
 submissions-embed-example = https://…?scenario=…
@@ -22,6 +23,7 @@ submissions-check = 检查链接
 
 submissions-no-links = 列表中没有指向运行的链接。这样的链接包含 #run=。
 submissions-list-too-large = 列表过大。每次最多检查 { $limit } MB。
+submissions-too-many-links = 列表中的链接过多。每次最多检查 { $limit } 个。
 submissions-too-many-rows = 列表行数过多。每次最多检查 { $limit } 行（含空行）。
 submissions-ambiguous-quote = 第 { $row } 行的引号（"）到后面的行才闭合，无法确定这一行在哪里结束。请删除这类引号，或删除该单元格中的换行。
 submissions-list-workbook = { $file } 是工作簿或压缩包。请把工作表另存为“CSV UTF-8”，或直接粘贴单元格。

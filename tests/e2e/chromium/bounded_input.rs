@@ -2,7 +2,9 @@
 
 use anyhow::{Result, ensure};
 use serde_json::{Value, json};
-use tests::harness::{Hosting, Options, Page, by, run_parallel, wait_for_text};
+use tests::harness::{Hosting, Options, Page, TIMEOUT, by, run_parallel, wait_for_text};
+
+use super::submissions::{fill_form, open_checker, run_check};
 
 /// Serves 200 MB as `huge.toml`, and counts the bytes that the page reads in `window.consumed`.
 const COUNT_BYTES: &str = "
@@ -29,6 +31,55 @@ const DROP_HUGE_FILE: &str = "
     const megabyte = new Blob(['#'.repeat(1e6)]);
     dataTransfer.items.add(new File(Array(200).fill(megabyte), arguments[0]));
     dispatchEvent(new DragEvent('drop', { dataTransfer, cancelable: true }));";
+
+/// Pastes `arguments[1]` copies of a line into the field with the test ID `arguments[0]`. Returns
+/// whether the browser would insert them.
+const PASTE_LINES: &str = "
+    const clipboardData = new DataTransfer();
+    clipboardData.setData('text', `${'Ada'.padEnd(999, '.')}\\n`.repeat(arguments[1]));
+    const event = new ClipboardEvent('paste', { clipboardData, bubbles: true, cancelable: true });
+    return document.querySelector(`[data-testid=${arguments[0]}]`).dispatchEvent(event);";
+
+async fn is_inserted(page: &Page, field: &str, kilobytes: u32) -> Result<bool> {
+    page.find(&by(field)).await?;
+    page.eval(PASTE_LINES, &[json!(field), json!(kilobytes)]).await
+}
+
+#[tokio::test]
+async fn huge_paste_is_refused() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
+        page.click(&by("tab-data")).await?;
+        ensure!(is_inserted(&page, "client-value", 2_000).await?);
+        ensure!(!is_inserted(&page, "client-value", 2_001).await?);
+        wait_for_text(&page, "notice", "at most 2 MB").await
+    })
+    .await
+}
+
+#[tokio::test]
+async fn long_list_is_checked_but_not_shown() -> Result<()> {
+    run_parallel(|fixture| async move {
+        let page = fixture.page("").await?;
+        open_checker(&fixture, &page, "lang=en").await?;
+        let list = format!("Ben\n{}", format!("{:.<999}\n", "Cy").repeat(200));
+        fill_form(&page, json!({ "embed": "goal=connected" }), json!({ "list.csv": list })).await?;
+        wait_for_text(&page, "held-list", "Lines: 201").await?;
+        ensure!(!is_inserted(&page, "list", 201).await?);
+        wait_for_text(&page, "held-list", "Lines: 402").await?;
+        let shown: String = page.eval("return document.getElementById('list').value", &[]).await?;
+        ensure!(shown.is_empty(), "the text area has {} bytes", shown.len());
+
+        page.paste(&by("list"), "Zoe,https://a.b/#run=AA").await?;
+        let rows = run_check(&page, TIMEOUT).await?;
+        ensure!(rows.len() == 403 && rows[0][0] == "Ben" && rows[402][0] == "Zoe");
+        page.click(&by("add")).await?;
+        page.click(&by("remove-list")).await?;
+        ensure!(run_check(&page, TIMEOUT).await?.len() == 1);
+        Ok(())
+    })
+    .await
+}
 
 #[tokio::test]
 async fn huge_files_are_rejected_before_they_are_read() -> Result<()> {

@@ -29,7 +29,7 @@ pub(crate) fn run(options: &CheckDisk) -> Result<()> {
 
 fn audit_file(options: &CheckDisk) -> Result<Report> {
     let read_error = || format!("cannot read {}", options.file.display());
-    let bytes = std::fs::read(&options.file).with_context(read_error)?;
+    let bytes = crate::input::read(&options.file)?;
     let disks = types::export::decode(&bytes).with_context(read_error)?;
     if disks.iter().all(|(_, disk)| disk.rows.is_empty()) {
         bail!("{} has no disk rows to check", options.file.display());

@@ -4,7 +4,7 @@
 //! if any submission fails, and 0 if all of them pass. It is 2 if none fails, but a link, the input
 //! file or the challenge cannot be checked.
 
-use std::io::{self, Read as _, Write as _};
+use std::io::{self, Write as _};
 use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::path::{Path, PathBuf};
 use std::process::ExitCode;
@@ -12,7 +12,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use std::thread;
 use std::time::Instant;
 
-use anyhow::{Context, Result, anyhow};
+use anyhow::{Result, anyhow};
 use clap::Args;
 use i18n::{Lang, Locale, message};
 use protocol::{
@@ -20,6 +20,8 @@ use protocol::{
     text_file::{self, NotText},
 };
 use submissions::{LinkVerdict, ListError, PreparedChallenge, Submission, Unchecked, report};
+
+use crate::input;
 
 /// Options of `check-links`.
 #[derive(Debug, Args)]
@@ -68,21 +70,14 @@ pub(crate) fn run(options: &CheckLinks) -> ExitCode {
 }
 
 fn read_file(path: &Path) -> Result<File> {
-    let name = path.display().to_string();
-    let bytes = std::fs::read(path).with_context(|| format!("cannot read {name}"))?;
-    Ok(File { name, bytes })
+    Ok(File { name: path.display().to_string(), bytes: input::read(path)? })
 }
 
 fn read_list(path: &Path, locale: &Locale) -> Result<Vec<Submission>> {
     let file = path.display().to_string();
     let invalid = |error: ListError| anyhow!("{file}: {}", locale.translate(&error.message()));
-    let mut bytes = Vec::new();
-    std::fs::File::open(path)
-        .and_then(|file| file.take(MAX_LIST_BYTES as u64 + 1).read_to_end(&mut bytes))
-        .with_context(|| format!("cannot read {file}"))?;
-    if bytes.len() > MAX_LIST_BYTES {
-        return Err(invalid(ListError::TooLarge));
-    }
+    let bytes = input::read_up_to(path, MAX_LIST_BYTES as u64)?;
+    let bytes = bytes.ok_or_else(|| invalid(ListError::TooLarge))?;
     let text = text_file::decode(&bytes).map_err(|error| {
         let file = file.as_str();
         anyhow!(locale.t(match error {

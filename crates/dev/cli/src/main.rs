@@ -8,6 +8,7 @@
 
 mod check_disk;
 mod check_links;
+mod input;
 mod progress;
 mod replay;
 mod soak;

@@ -37,7 +37,7 @@ pub(crate) fn run(options: &Replay) -> Result<()> {
 
 fn read_file(options: &Replay) -> Result<Recording> {
     let file = options.file.display();
-    let bytes = std::fs::read(&options.file).with_context(|| format!("cannot read {file}"))?;
+    let bytes = crate::input::read(&options.file)?;
     Recording::decode(&bytes).with_context(|| format!("cannot read {file}"))
 }
 

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use teach_types::{
     link::{decode_fragment, find_links},
     shared_figure::SCRIPT_MAGIC,
-    submissions::{MAX_LIST_BYTES, MAX_LIST_MEGABYTES, MAX_LIST_ROWS},
+    submissions::{MAX_LIST_BYTES, MAX_LIST_LINKS, MAX_LIST_MEGABYTES, MAX_LIST_ROWS},
 };
 
 const CELL_SEPARATORS: [char; 5] = ['\t', ',', ';', '，', '；'];
@@ -23,6 +23,7 @@ const CELL_SEPARATORS: [char; 5] = ['\t', ',', ';', '，', '；'];
 pub enum ListError {
     TooLarge,
     TooManyRows,
+    TooManyLinks,
     /// The row with this 1-based number is either one row with a line break in a quoted cell, or
     /// several with stray quotes. A wrong guess would put all later results beside other students.
     AmbiguousQuote(usize),
@@ -35,6 +36,7 @@ impl ListError {
         match self {
             Self::TooLarge => message!("submissions-list-too-large", limit = MAX_LIST_MEGABYTES),
             Self::TooManyRows => message!("submissions-too-many-rows", limit = MAX_LIST_ROWS),
+            Self::TooManyLinks => message!("submissions-too-many-links", limit = MAX_LIST_LINKS),
             Self::AmbiguousQuote(row) => message!("submissions-ambiguous-quote", row),
             Self::NoLinks => message!("submissions-no-links"),
         }
@@ -81,6 +83,7 @@ pub fn parse_submission_list(text: &str) -> Result<Vec<Submission>, ListError> {
     let mut list = Vec::new();
     let mut widths = BTreeMap::<usize, usize>::new();
     let mut line_widths = Vec::new();
+    let mut link_count = 0;
     while !rest.is_empty() {
         if list.len() == MAX_LIST_ROWS {
             return Err(ListError::TooManyRows);
@@ -89,6 +92,10 @@ pub fn parse_submission_list(text: &str) -> Result<Vec<Submission>, ListError> {
         let is_tabbed = has_tabs && starts_with_tabbed_cell(rest);
         let separators: &[char] = if is_tabbed { &['\t'] } else { &CELL_SEPARATORS };
         let (row, remaining) = Row::split(rest, separators);
+        link_count += row.link_count;
+        if link_count > MAX_LIST_LINKS {
+            return Err(ListError::TooManyLinks);
+        }
         if let Some(lines) = row.outer_lines() {
             let counts = lines.map(|line| row.count_separators(line, separators));
             if row.may_be_several(lines, counts) {
@@ -125,6 +132,8 @@ struct Row<'a> {
     source: &'a str,
     name: String,
     runs: BTreeSet<String>,
+    /// Includes repeated links. Reading stops once this exceeds the limit of the list.
+    link_count: usize,
     separator_count: usize,
     /// Whether a cell with a line break starts and ends with what could be a ditto mark.
     has_ditto_marks: bool,
@@ -172,7 +181,7 @@ impl<'a> Row<'a> {
 
     /// Whether the outer lines, which have `counts` separators, look like whole rows.
     fn may_be_several(&self, [first, last]: [&str; 2], counts: [usize; 2]) -> bool {
-        let have_links = [first, last].iter().all(|line| !find_links(line).is_empty());
+        let have_links = [first, last].iter().all(|line| find_links(line).next().is_some());
         let have_all_cells = counts.iter().all(|count| *count >= self.separator_count);
         let have_same_cells = counts[0] == counts[1] && counts[0] > 0;
         // The last cell of one line and the first of the next.
@@ -184,7 +193,8 @@ impl<'a> Row<'a> {
 
     fn push_cell(&mut self, cell: &str) {
         let mut start = 0;
-        for link in find_links(cell) {
+        for link in find_links(cell).take(MAX_LIST_LINKS + 1 - self.link_count) {
+            self.link_count += 1;
             let before = cell[start..link.range.start].trim_end();
             self.push_text(before.trim_end_matches([':', '：', ',', '<']));
             start =

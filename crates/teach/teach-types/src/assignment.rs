@@ -51,7 +51,7 @@ impl Assignment {
         if is_toml(file) {
             parameters = vec![("scenario".to_owned(), address.to_owned())];
         }
-        if !crate::link::find_links(&url[address.len()..]).is_empty() {
+        if crate::link::find_links(&url[address.len()..]).next().is_some() {
             parameters.push(("link".to_owned(), url.to_owned()));
         }
         Self { parameters, base: Some(directory.to_owned()), is_whole: true }

@@ -65,7 +65,9 @@ pub fn encode_fragment(run: &[u8]) -> String {
 #[must_use]
 pub fn decode_fragment(fragment: &str) -> Option<Result<Vec<u8>, LinkError>> {
     let prefix = prefix_of(fragment)?;
-    Some(decode_run(&digits(prefix, &fragment[prefix.len()..])))
+    let mut digits = String::new();
+    push_digits(&mut digits, prefix, &fragment[prefix.len()..]);
+    Some(decode_run(&digits))
 }
 
 /// A share link in a longer text.
@@ -78,23 +80,19 @@ pub struct FoundLink {
 }
 
 /// Finds the share links in `text`, also if they are wrapped, or rewritten by a mail filter.
-#[must_use]
-pub fn find_links(text: &str) -> Vec<FoundLink> {
-    let mut links = Vec::new();
+pub fn find_links(text: &str) -> impl Iterator<Item = FoundLink> {
     let mut after_last = 0;
-    for (at, _) in text.match_indices(['#', '%', '*', '-']) {
-        let Some(prefix) = prefix_of(&text[at..]).filter(|_| at >= after_last) else { continue };
+    text.match_indices(['#', '%', '*', '-']).filter_map(move |(at, _)| {
+        let prefix = prefix_of(&text[at..]).filter(|_| at >= after_last)?;
         let before = &text[after_last..at];
         let word = before.rsplit(|ch: char| !ch.is_ascii_graphic()).next().unwrap_or_default();
         let start = at - word.len() + scheme_position(word).unwrap_or(word.len());
         let (length, fragment) = read_fragment(prefix, &text[at + prefix.len()..]);
         after_last = at + prefix.len() + length;
         // A sentence can mention the prefix.
-        if start < at || fragment != PREFIX {
-            links.push(FoundLink { range: start..after_last, fragment });
-        }
-    }
-    links
+        (start < at || fragment != PREFIX)
+            .then_some(FoundLink { range: start..after_last, fragment })
+    })
 }
 
 fn prefix_of(text: &str) -> Option<&'static str> {
@@ -112,17 +110,13 @@ fn scheme_position(word: &str) -> Option<usize> {
 /// Reads what follows `prefix`, and returns how much of `text` belongs to the link.
 fn read_fragment(prefix: &str, text: &str) -> (usize, String) {
     let first_line = url_length(text);
+    let mut digits = String::new();
+    let mut may_continue = push_digits(&mut digits, prefix, &text[..first_line]);
+    let first_digits = digits.len();
     let mut end = first_line;
-    let mut digit_count = None;
     for _ in 0..MAX_LINES {
-        let digits = digits(prefix, &text[..end]);
-        // No later line can continue a link that this one did not.
-        if digit_count.replace(digits.len()) == Some(digits.len()) {
-            break;
-        }
-        let result = decode_run(&digits);
         let next = text[end..].trim_start();
-        match (result, url_length(next)) {
+        match (decode_run(&digits), url_length(next)) {
             (Ok(run), _) => {
                 let fragment = encode_fragment(&run);
                 let rest = text.strip_prefix(&fragment[PREFIX.len()..]);
@@ -131,13 +125,14 @@ fn read_fragment(prefix: &str, text: &str) -> (usize, String) {
                     rest.filter(|rest| prefix == PREFIX && !rest.starts_with(['&', '?', '%', '_']));
                 return (name.map_or(end, |name| text.len() - name.len()), fragment);
             }
-            (Err(LinkError::Truncated), length @ 1..) if end < 2 * MAX_LENGTH => {
+            (Err(LinkError::Truncated), length @ 1..) if may_continue && end < 2 * MAX_LENGTH => {
+                may_continue = push_digits(&mut digits, prefix, &next[..length]);
                 end = text.len() - next.len() + length;
             }
             (Err(_), _) => break,
         }
     }
-    (first_line, format!("{PREFIX}{}", digits(prefix, &text[..first_line])))
+    (first_line, format!("{PREFIX}{}", &digits[..first_digits]))
 }
 
 /// The length of the rest of a URL, with which `text` starts. A second link ends it.
@@ -153,25 +148,37 @@ fn url_length(text: &str) -> usize {
 fn decode_run(digits: &str) -> Result<Vec<u8>, LinkError> {
     // A single digit is less than a byte.
     let end = digits.len() - usize::from(digits.len() % 4 == 1);
+    // This is called for each line of a wrapped link, so first decode only the length.
+    let start = BASE64.decode(digits.get(..8).ok_or(LinkError::Truncated)?);
+    let start = start.or(Err(LinkError::Corrupt))?;
+    let length = u32::from_le_bytes(*start.first_chunk().ok_or(LinkError::Truncated)?) as usize;
+    if end * 3 / 4 < length {
+        return Err(LinkError::Truncated);
+    }
     let bytes = BASE64.decode(&digits[..end]).or(Err(LinkError::Corrupt))?;
-    let (length, rest) = bytes.split_first_chunk().ok_or(LinkError::Truncated)?;
+    let rest = &bytes[size_of::<u32>()..];
     let (expected, rest) = rest.split_first_chunk().ok_or(LinkError::Truncated)?;
-    let run = rest.get(..u32::from_le_bytes(*length) as usize).ok_or(LinkError::Truncated)?;
+    let run = rest.get(..length).ok_or(LinkError::Truncated)?;
     if checksum(run) != *expected {
         return Err(LinkError::Corrupt);
     }
     Ok(run.to_vec())
 }
 
-/// Returns the Base64 digits that follow `prefix`, without escapes and whitespace.
-fn digits(prefix: &str, text: &str) -> String {
+/// Appends the Base64 digits with which `text` starts, without escapes and whitespace. Returns
+/// whether that was all of `text`.
+fn push_digits(digits: &mut String, prefix: &str, text: &str) -> bool {
     let escape = if prefix.starts_with('-') { '-' } else { '*' };
     let mut text = text.replace(escape, "%");
     for _ in 0..MAX_ESCAPES {
-        text = percent_decode_str(&text).decode_utf8_lossy().into_owned();
+        if text.contains('%') {
+            text = percent_decode_str(&text).decode_utf8_lossy().into_owned();
+        }
     }
-    let is_digit = |ch: &char| ch.is_ascii_alphanumeric() || matches!(ch, '-' | '_');
-    text.chars().filter(|ch| !ch.is_whitespace()).take_while(is_digit).collect()
+    text.retain(|ch| !ch.is_whitespace());
+    let rest = text.trim_start_matches(|ch: char| ch.is_ascii_alphanumeric() || "-_".contains(ch));
+    digits.push_str(&text[..text.len() - rest.len()]);
+    rest.is_empty()
 }
 
 fn checksum(run: &[u8]) -> [u8; 4] {
@@ -181,6 +188,7 @@ fn checksum(run: &[u8]) -> [u8; 4] {
 #[cfg(test)]
 mod tests {
     use super::*;
+    use crate::link_guards::find_links;
 
     #[test]
     fn other_fragments_have_no_run() {

@@ -1,6 +1,10 @@
 //! Tests of where the search for share links stops, and of what it does not take for one.
 
-use crate::link::{LinkError, MAX_LENGTH, PREFIX, decode_fragment, encode_fragment, find_links};
+use crate::link::{FoundLink, LinkError, MAX_LENGTH, PREFIX, decode_fragment, encode_fragment};
+
+pub(crate) fn find_links(text: &str) -> Vec<FoundLink> {
+    crate::link::find_links(text).collect()
+}
 
 /// Whether a run of `bytes` bytes is found whole, if its link is wrapped into lines of `width`.
 fn is_found_wrapped(bytes: usize, width: usize) -> bool {

@@ -7,6 +7,8 @@ pub const MAX_LIST_MEGABYTES: usize = 20;
 pub const MAX_LIST_BYTES: usize = MAX_LIST_MEGABYTES * 1_000_000;
 /// Maximum number of rows in a list, including empty ones.
 pub const MAX_LIST_ROWS: usize = 20_000;
+/// Maximum number of links in a list. An export can repeat a link several times in its row.
+pub const MAX_LIST_LINKS: usize = 100_000;
 
 /// A challenge as the instructor specifies it. Empty strings mean "not set".
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -23,7 +23,7 @@ use crate::{
         submissions::SubmissionsPage,
     },
     hooks::{
-        Dispatch, Translator, use_dropped_files, use_focus_recovery, use_root_attributes,
+        Dispatch, Translator, use_dropped_files, use_focus_recovery, use_paste_limit, use_root_attributes,
         use_selector, use_shortcuts, use_texts,
     },
     pages::{LessonPage, PlaygroundPage},
@@ -86,6 +86,7 @@ fn Router() -> Html {
     let route = *use_selector(Route::of);
     let is_blocked = *use_selector(BlockingScreen::is_shown);
     use_root_attributes();
+    use_paste_limit();
 
     let page = match route {
         Route::Playground => html! { <PlaygroundPage /> },

@@ -3,7 +3,7 @@
 use teach_types::{
     assignment::Assignment,
     link::encode_fragment,
-    submissions::{MAX_LIST_BYTES, MAX_LIST_ROWS},
+    submissions::{MAX_LIST_BYTES, MAX_LIST_LINKS, MAX_LIST_ROWS},
 };
 
 use super::*;
@@ -176,6 +176,9 @@ fn list_has_limits() {
     let rows = |count| parse_submission_list(&"#run=AA\n".repeat(count)).map(|list| list.len());
     assert_eq!(rows(MAX_LIST_ROWS), Ok(MAX_LIST_ROWS));
     assert_eq!(rows(MAX_LIST_ROWS + 1), Err(ListError::TooManyRows));
+    let links = |count| parse_submission_list(&"#run=AA|".repeat(count)).map(|list| list.len());
+    assert_eq!(links(MAX_LIST_LINKS), Ok(1));
+    assert_eq!(links(MAX_LIST_LINKS + 1), Err(ListError::TooManyLinks));
     assert_eq!(parse_submission_list(&" ".repeat(MAX_LIST_BYTES + 1)), Err(ListError::TooLarge));
     assert_eq!(parse_submission_list("Ada,-"), Err(ListError::NoLinks));
 }

@@ -51,6 +51,9 @@ pub fn describe_page_notice(notice: &PageNotice) -> Vec<Message> {
         PageNotice::NoMoment(error) => with_reason(key!("notice-no-moment"), &error.to_string()),
         PageNotice::Host(reason) => with_reason(key!("notice-host"), reason),
         PageNotice::File(reason) => with_reason(key!("notice-file"), reason),
+        PageNotice::PasteTooLarge { max_mb } => {
+            message!("notice-paste-too-large", limit = max_mb.to_string())
+        }
         PageNotice::FileTooLarge { max_mb } => {
             message!("notice-file-too-large", limit = max_mb.to_string())
         }

@@ -55,6 +55,8 @@ pub enum PageNotice {
     File(String),
     /// A file was not read because of its size.
     FileTooLarge { max_mb: u32 },
+    /// Pasted text exceeds this size, in megabytes.
+    PasteTooLarge { max_mb: u32 },
     /// The file with this name is neither a recording nor a scenario.
     UnknownFile(String),
     /// The file should be text, but is not.

@@ -3,6 +3,7 @@
 mod dropped_files;
 mod focus_recovery;
 mod model;
+mod paste_limit;
 mod preference;
 mod reveal;
 mod root_attributes;
@@ -15,6 +16,7 @@ pub use self::{
     dropped_files::use_dropped_files,
     focus_recovery::use_focus_recovery,
     model::{Dispatch, use_dispatch, use_selector, use_shared_model},
+    paste_limit::use_paste_limit,
     preference::use_preference,
     reveal::use_reveal,
     root_attributes::use_root_attributes,

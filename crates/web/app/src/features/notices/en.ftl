@@ -56,6 +56,7 @@ notice-no-recording = This run cannot be shown: { $reason }.
 notice-not-found = No matching event in this part of the run.
 notice-host = The host page sent an invalid request: { $reason }
 notice-file = The file cannot be used: { $reason }
+notice-paste-too-large = This text is too long for the field. Paste at most { $limit } MB.
 notice-file-too-large = This file is too large. Choose one of at most { $limit } MB.
 notice-file-encoding = { $file } is not UTF-8 text. Save it as UTF-8, or paste its content.
 notice-file-workbook = { $file } is an archive or an office document. Choose a text file, or paste its content.

@@ -56,6 +56,7 @@ notice-no-recording = 无法显示这次运行：{ $reason }。
 notice-not-found = 这段运行中没有发生过。
 notice-host = 宿主页面发送了无效请求：{ $reason }
 notice-file = 无法使用此文件：{ $reason }
+notice-paste-too-large = 文本过长，无法放入此输入框。请粘贴不超过 { $limit } MB 的内容。
 notice-file-too-large = 文件过大。请选择不超过 { $limit } MB 的文件。
 notice-file-encoding = { $file } 不是 UTF-8 文本。请另存为 UTF-8，或直接粘贴内容。
 notice-file-workbook = { $file } 是压缩包或办公文档。请选择文本文件，或直接粘贴内容。

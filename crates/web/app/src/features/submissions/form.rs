@@ -18,8 +18,14 @@ use crate::{
     platform::{clipboard::pasted_text, files},
 };
 
+/// The longest list that the text area gets, in bytes. It lays all of it out again for each key.
+const MAX_SHOWN_BYTES: usize = 200_000;
+
 #[derive(Clone, Default, PartialEq)]
 struct Form {
+    /// The rows that precede `list`, and are too many to show. Each ends with a line break.
+    held: Rc<String>,
+    held_lines: usize,
     list: String,
     embed: String,
     goal: String,
@@ -31,6 +37,10 @@ struct Form {
 
 enum Edit {
     List(String),
+    /// Replaces all rows.
+    NewList(String),
+    LongPaste(String),
+    RemoveHeld,
     Embed(String),
     Goal(String),
     Allow(String),
@@ -45,6 +55,16 @@ impl Reducible for Form {
         let mut form = Self { file_error: None, ..Rc::unwrap_or_clone(self) };
         match edit {
             Edit::List(text) => form.list = text,
+            Edit::NewList(text) => {
+                (form.held, form.held_lines, form.list) = (Rc::default(), 0, text);
+                form.hold_if_long();
+            }
+            Edit::RemoveHeld => (form.held, form.held_lines) = (Rc::default(), 0),
+            Edit::LongPaste(text) => {
+                end_line(&mut form.list);
+                form.list += &text;
+                form.hold_if_long();
+            }
             Edit::Embed(text) => {
                 form.challenge.take_if(|file| Assignment::parse(&text).replaces_file(&file.name));
                 form.embed = text;
@@ -58,6 +78,23 @@ impl Reducible for Form {
     }
 }
 
+impl Form {
+    fn hold_if_long(&mut self) {
+        if self.list.len() > MAX_SHOWN_BYTES {
+            let mut rows = std::mem::take(&mut self.list);
+            end_line(&mut rows);
+            self.held_lines += rows.lines().count();
+            Rc::make_mut(&mut self.held).push_str(&rows);
+        }
+    }
+}
+
+fn end_line(text: &mut String) {
+    if !text.is_empty() && !text.ends_with('\n') {
+        text.push('\n');
+    }
+}
+
 /// Reads the files of one drop. Its lists replace the form's, so that a newer export of a sheet
 /// does not double its rows.
 async fn read_files(files: Vec<File>, t: &Locale) -> Vec<Edit> {
@@ -66,9 +103,7 @@ async fn read_files(files: Vec<File>, t: &Locale) -> Vec<Edit> {
     for file in files {
         match (read_file(file, t).await, &mut list) {
             (Edit::List(text), Some(list)) => {
-                if !list.ends_with('\n') {
-                    list.push('\n');
-                }
+                end_line(list);
                 list.push_str(&text);
             }
             (Edit::List(text), None) => list = Some(text),
@@ -77,7 +112,7 @@ async fn read_files(files: Vec<File>, t: &Locale) -> Vec<Edit> {
         }
     }
     // Any other edit clears the error.
-    edits.into_iter().chain(list.map(Edit::List)).chain(errors).collect()
+    edits.into_iter().chain(list.map(Edit::NewList)).chain(errors).collect()
 }
 
 /// Reads a challenge if the file has the extension of one, and a list of submissions otherwise.
@@ -143,15 +178,19 @@ pub(super) fn SubmissionsForm(props: &SubmissionsFormProps) -> Html {
     };
     use_file_drop(onfiles.clone());
     let onfile = onfiles.reform(|file| vec![file]);
-    // The text area would take many seconds to lay out such a list.
     let onpaste = {
         let (form, t) = (form.dispatcher(), t.clone());
         Callback::from(move |event: Event| {
-            if pasted_text(&event).is_some_and(|text| text.len() > MAX_LIST_BYTES) {
+            if let Some(text) = pasted_text(&event).filter(|text| text.len() > MAX_SHOWN_BYTES) {
                 event.prevent_default();
-                form.dispatch(list_too_large(&t));
+                let fits = text.len() <= MAX_LIST_BYTES;
+                form.dispatch(if fits { Edit::LongPaste(text) } else { list_too_large(&t) });
             }
         })
+    };
+    let onclear = {
+        let form = form.dispatcher();
+        Callback::from(move |_| form.dispatch(Edit::RemoveHeld))
     };
     let onremove = {
         let form = form.dispatcher();
@@ -161,7 +200,8 @@ pub(super) fn SubmissionsForm(props: &SubmissionsFormProps) -> Html {
         let (form, lang) = (form.clone(), t.lang);
         props.oncheck.reform(move |event: SubmitEvent| {
             event.prevent_default();
-            let Form { list, embed, goal, allow, challenge, .. } = Form::clone(&form);
+            let Form { held, list, embed, goal, allow, challenge, .. } = Form::clone(&form);
+            let list = [held.as_str(), &list].concat();
             Job { task: Task { embed, file: challenge, goal, allow }, list, lang }
         })
     };
@@ -184,6 +224,16 @@ pub(super) fn SubmissionsForm(props: &SubmissionsFormProps) -> Html {
                         placeholder={t.t(key!("submissions-list-example"))}
                         oninput={edit(Edit::List)} {onpaste} />
                 </label>
+                if form.held_lines > 0 {
+                    <div class="submissions__row" data-testid="held-list">
+                        <span role="status">
+                            { t.t(message!("submissions-list-held", count = form.held_lines)) }
+                        </span>
+                        <Button small=true icon="x" test_id="remove-list" onclick={onclear}>
+                            { t.t(key!("submissions-remove")) }
+                        </Button>
+                    </div>
+                }
                 <p id="list-help" class="submissions__help">
                     { t.t(key!("submissions-list-help")) }
                 </p>
