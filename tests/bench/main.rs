@@ -5,6 +5,7 @@ mod animation;
 mod load;
 mod memory;
 mod page;
+mod scaling;
 mod slow_link;
 mod startup;
 mod steps;

@@ -15,7 +15,7 @@ use thirtyfour::{Capabilities, WebDriver};
 use tokio::process::{Child, Command};
 
 use super::processes::{
-    descendant_cpu_usage, kill_descendants, kill_descendants_named, renderer_memory_mb,
+    CpuTimes, descendant_cpu_usage, kill_descendants, kill_descendants_named, renderer_memory_mb,
 };
 use super::wait::until;
 use super::webkit::Display;
@@ -353,6 +353,12 @@ impl Session {
     /// Measures the CPU usage of all browser processes over `duration`, in percent of one core.
     pub async fn cpu_usage(&self, duration: Duration) -> f64 {
         descendant_cpu_usage(self.pid, duration).await
+    }
+
+    /// Returns the CPU time that the browser's processes have used so far.
+    #[must_use]
+    pub fn cpu_times(&self) -> CpuTimes {
+        CpuTimes::of_descendants(self.pid)
     }
 
     /// Returns the memory used by the page and its workers, excluding the browser itself, in MB.

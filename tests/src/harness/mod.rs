@@ -30,7 +30,7 @@ pub use fixture::{
 };
 pub use helpers::{copy_dir, drop_file, wait_for_text};
 pub use page::Page;
-pub use processes::{Lineage, find_descendants};
+pub use processes::{CpuTimes, Lineage, find_descendants};
 pub use server::{CSP_REPORT_PATH, FileFault, Hosting, Request, SUB_PATH, Server};
 pub use user::{Dot, Selector, by};
 pub use wait::{TIMEOUT, until};

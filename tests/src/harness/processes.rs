@@ -17,18 +17,30 @@ pub(crate) fn kill_descendants_named(ancestor: u32, prefix: &str) -> usize {
     map_descendants(ancestor, kill).into_values().filter(|killed| *killed).count()
 }
 
+/// The CPU time that each of a browser's processes has used, in milliseconds.
+#[derive(Debug)]
+pub struct CpuTimes(BTreeMap<Pid, u64>);
+
+impl CpuTimes {
+    pub(crate) fn of_descendants(ancestor: u32) -> Self {
+        Self(map_descendants(ancestor, Process::accumulated_cpu_time))
+    }
+
+    /// The total since `earlier`, without the processes that have exited.
+    #[must_use]
+    pub fn ms_since(&self, earlier: &Self) -> f64 {
+        let before = |pid| earlier.0.get(pid).copied().unwrap_or_default();
+        self.0.iter().map(|(pid, now)| now.saturating_sub(before(pid))).sum::<u64>() as f64
+    }
+}
+
 /// Measures the CPU usage of the descendants of `ancestor` over `duration`, in percent of one core.
 pub(crate) async fn descendant_cpu_usage(ancestor: u32, duration: Duration) -> f64 {
-    let before = map_descendants(ancestor, Process::accumulated_cpu_time);
+    let before = CpuTimes::of_descendants(ancestor);
     let started = Instant::now();
     tokio::time::sleep(duration).await;
     let elapsed_ms = started.elapsed().as_secs_f64() * 1_000.0;
-    let after = map_descendants(ancestor, Process::accumulated_cpu_time);
-    let cpu_ms = after.iter().map(|(pid, now)| {
-        let before = before.get(pid).copied().unwrap_or_default();
-        now.saturating_sub(before)
-    });
-    cpu_ms.sum::<u64>() as f64 / elapsed_ms * 100.0
+    CpuTimes::of_descendants(ancestor).ms_since(&before) / elapsed_ms * 100.0
 }
 
 /// Returns the private memory of the page's renderer process in MB, which is the amount freed by

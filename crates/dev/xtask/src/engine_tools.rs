@@ -36,11 +36,16 @@ impl Arguments {
 /// Builds the CLI if needed and runs `command` in the current directory. Returns its exit code,
 /// which is the verdict for `check-links`.
 pub(crate) fn run(command: &str, arguments: &Arguments) -> Result<ExitCode> {
+    arguments.forward_to(Command::new(build_optimized()?).arg(command))
+}
+
+/// Builds the CLI as its users run it, and returns its path.
+pub(crate) fn build_optimized() -> Result<PathBuf> {
     // The `test` profile optimizes the engine.
     let mut cargo = cargo_build_command();
     let build_status = cargo.args(["--profile", "test"]).status().context("cannot start cargo")?;
     ensure!(build_status.success(), "failed to build the CLI");
-    arguments.forward_to(Command::new(binary_path(PACKAGE)).arg(command))
+    Ok(binary_path(PACKAGE))
 }
 
 /// Builds the CLI, reusing the crates that the native tests compiled with `cargo_args`.

@@ -16,7 +16,7 @@ use serde::{Deserialize, Serialize};
 use crate::browsers::Browser;
 use crate::files::{find_sources, read_text};
 use crate::steps::Steps;
-use crate::{exec, page, test};
+use crate::{engine_tools, exec, page, test};
 
 /// A Node script that prints each file's size after gzip compression.
 const COMPRESS_SCRIPT: &str = "const { gzipSync } = require('zlib'); \
@@ -118,6 +118,9 @@ pub(crate) fn run(options: &PageBench, steps: &mut Steps) -> Result<()> {
     let site = build_site(options, steps)?;
     let mut command = benchmark_command(options.filter.as_deref(), steps)?;
     command.env("E2E_DIST", &site);
+    if options.filter.as_ref().is_some_and(|filter| filter.starts_with("scaling")) {
+        command.env("E2E_CLI", engine_tools::build_optimized()?);
+    }
     if let Some(baseline) = &options.baseline {
         command.env("E2E_BASELINE", std::path::absolute(baseline)?);
     }
