@@ -8,9 +8,10 @@ use yew::prelude::*;
 use crate::hooks::{use_shared_model, use_window_event};
 
 /// The controls that can take the focus, best first. One of them exists in every mode.
-const FALLBACKS: [&str; 8] = [
+const FALLBACKS: [&str; 9] = [
     "challenge-replay",
     "share-submit",
+    "share-figure",
     "challenge-text",
     "player-next",
     "lesson-task-ready",
