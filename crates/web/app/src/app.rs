@@ -23,8 +23,8 @@ use crate::{
         submissions::SubmissionsPage,
     },
     hooks::{
-        Dispatch, Translator, use_dropped_files, use_focus_recovery, use_paste_limit, use_root_attributes,
-        use_selector, use_shortcuts, use_texts,
+        Dispatch, Translator, use_dropped_files, use_focus_recovery, use_paste_limit,
+        use_root_attributes, use_selector, use_shortcuts, use_texts,
     },
     pages::{LessonPage, PlaygroundPage},
     route::Route,

@@ -57,15 +57,17 @@ const GOALS: &[(&str, f64)] = &[
     ("seek within the last ten seconds", 100.0),
     ("random seek", 400.0),
     ("one step back", 50.0),
-    ("first step", 500.0),
+    ("first step", 300.0),
 ];
 
 /// The targets that are multiples of the floor.
 const RELATIVE_GOALS: &[(&str, f64)] = &[
+    ("first screen, CPU", 1.4),
     ("resting, CPU", 1.3),
     ("writing, CPU", 2.0),
-    ("200/s, CPU", 2.0),
+    ("200/s, CPU", 1.5),
     ("200/s to 1,000 keys, CPU", 2.0),
+    ("full load, CPU", 2.0),
 ];
 
 /// The most that a first visit may download, in KB of gzip. This is not a budget to optimize for:
@@ -337,7 +339,7 @@ mod tests {
         }]);
         let line = text.lines().nth(1).expect("table should have a row");
         let columns: Vec<&str> = line.split_whitespace().collect();
-        assert_eq!(columns, ["200/s,", "CPU", "60.00", "40.00", "1.50", "80", "%"]);
+        assert_eq!(columns, ["200/s,", "CPU", "60.00", "40.00", "1.50", "60", "%"]);
     }
 
     #[test]
