@@ -59,8 +59,8 @@ async fn finder_loads_after_a_failed_download() -> Result<()> {
         fixture.server.reconfigure(Hosting::default());
         page.paste(&by("finder-text"), "lastIndex 12 < appliedIndex 40").await?;
         page.find(&by("finder-found")).await?;
-        ensure!(!page.is_visible(&by("download-problem")).await?, "the error is still shown");
-        Ok(())
+        // The search has also asked for the other language, which has its own retries.
+        page.wait_until_hidden(&by("download-problem")).await
     })
     .await
 }
