@@ -1,4 +1,5 @@
-//! Limits on the number of requests and layouts, and on what is downloaded. Timings are measured in `tests/bench`.
+//! Limits on the number of requests and layouts, and on what is downloaded. Timings are measured
+//! in `tests/bench`.
 
 use std::time::Duration;
 

@@ -1,9 +1,9 @@
 //! `cargo xtask bench page`: measures the page's load time, latency and resource usage.
 //!
 //! Measurements are saved in `target/bench/` as lists of `{name, value, unit, reference, ratio}`,
-//! one file per source. `tests/bench` measures the page in Chromium. This module adds the download of
-//! a figure and of a first visit, which `--check` limits to catch accidents. Timings have no limits
-//! because they depend on the machine.
+//! one file per source. `tests/bench` measures the page in Chromium. This module adds the download
+//! of a figure and of a first visit, which `--check` limits to catch accidents. Timings have no
+//! limits because they depend on the machine.
 
 use std::collections::BTreeSet;
 use std::path::{Path, PathBuf};
