@@ -36,7 +36,7 @@ pub use self::{
     inspection::{CheckedCell, InspectedMessage, MessageField},
     layout::Layout,
     message::{MessageMsg, inspected_message, selected_message},
-    motion::{FlowLine, Motion, NextPicture, Picture, TimerRing},
+    motion::{FlowLine, Motion, Picture, TimerRing},
     network::StageMsg,
     scene::{Group, JointScene, LinkScene, Scene},
     selection::Selection,

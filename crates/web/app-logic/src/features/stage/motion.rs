@@ -35,22 +35,6 @@ const PULSE_MS: f64 = 300.0;
 const HIT_MARGIN: f64 = 4.0;
 /// How long the page must go without input before it rests, in milliseconds.
 const REST_AFTER_MS: f64 = 60_000.0;
-/// The time between two pictures while little moves, in milliseconds. Without a GPU, any picture is
-/// expensive, and a tab stays open for hours.
-const SLOW_INTERVAL_MS: u32 = 50;
-/// A timer's ring looks smooth if it takes this many pictures to run out, about one per two pixels.
-const SMOOTH_RING_STEPS: u64 = 100;
-
-/// When the picture must be drawn again.
-#[derive(Debug, Clone, Copy, PartialEq, Eq)]
-pub enum NextPicture {
-    /// Nothing moves until the next frame arrives.
-    NextFrame,
-    After {
-        ms: u32,
-    },
-    NextRefresh,
-}
 
 #[derive(Debug, Clone, Copy, PartialEq)]
 pub struct FlowLine {
@@ -263,34 +247,17 @@ impl Motion {
         !self.flows.is_empty() && self.dots.values().all(|flight| flight.message.held.is_some())
     }
 
-    /// When to draw after the picture at `real_ms`, which is `idle_ms` after the last input.
+    /// Whether the picture changes after `real_ms` even if no frame arrives.
     #[must_use]
-    pub fn next_picture(&self, real_ms: f64, idle_ms: f64) -> NextPicture {
+    pub fn is_animating(&self, real_ms: f64) -> bool {
         let is_traveling = |loss: &Loss| loss.travels && real_ms < loss.since_ms + LOSS_TRAVEL_MS;
-        if self.losses.values().any(is_traveling) {
-            NextPicture::NextRefresh
-        } else if !self.is_playing(real_ms) {
-            NextPicture::NextFrame
-        } else if self.only_timers_creep(real_ms) || (idle_ms >= REST_AFTER_MS && self.is_routine())
-        {
-            NextPicture::After { ms: SLOW_INTERVAL_MS }
-        } else {
-            NextPicture::NextRefresh
-        }
+        self.is_playing(real_ms) || self.losses.values().any(is_traveling)
     }
 
-    /// Whether the pictures before the next slow one would all look the same.
-    fn only_timers_creep(&self, real_ms: f64) -> bool {
-        let next = self.time(real_ms + f64::from(SLOW_INTERVAL_MS));
-        let step_us = next.since(self.time(real_ms));
-        let creeps = |DisplayedTimer { timer, reset_ms }: &DisplayedTimer| {
-            real_ms >= reset_ms + PULSE_MS
-                && step_us * SMOOTH_RING_STEPS <= timer.due.since(timer.started)
-        };
-        self.flows.is_empty()
-            && self.dots.values().all(|flight| flight.message.sent > next)
-            && self.actor_messages.iter().all(|message| message.sent > next)
-            && self.timers.values().all(creeps)
+    /// Whether a few pictures per second are enough, `idle_ms` after the last input.
+    #[must_use]
+    pub fn may_rest(&self, idle_ms: f64) -> bool {
+        idle_ms >= REST_AFTER_MS && self.is_routine()
     }
 
     /// Whether only timers and faint dots move. This changes before a message appears, because the
@@ -399,8 +366,6 @@ mod tests {
         text::{Lang, Locale},
     };
 
-    const SLOW: NextPicture = NextPicture::After { ms: SLOW_INTERVAL_MS };
-
     fn push(motion: &mut Motion, frame: &Frame, speed: u32, real_ms: f64) {
         let mut playhead = motion.newest.playhead.clone();
         if motion.newest.now > VirtualTime::ZERO {
@@ -429,27 +394,7 @@ mod tests {
             [100.0, 150.0, 400.0, 900.0].map(|ms| picture(&mut motion, ms).dots[0].center);
         assert!(start.x < middle.x && middle.x < end.x);
         assert_eq!(end, later);
-        assert_eq!(motion.next_picture(150.0, 0.0), NextPicture::NextRefresh);
-        assert_eq!(motion.next_picture(400.0, 0.0), NextPicture::NextFrame);
-    }
-
-    #[test]
-    fn few_pictures_are_drawn_while_only_slow_timers_move() {
-        // In 50 ms from 100 ms on, the playhead moves from 1 ms to 4.8 ms of virtual time.
-        for (timeout_us, sent_us, expected) in [
-            (1_000_000, 9_000, SLOW),
-            (1_000_000, 4_000, NextPicture::NextRefresh),
-            (300_000, 9_000, NextPicture::NextRefresh),
-        ] {
-            let mut motion = Motion::default();
-            push(&mut motion, &frame(1_000), 20, 0.0);
-            let next = Frame { messages: vec![message(0, sent_us, 20_000)], ..frame(11_000) };
-            push(&mut motion, &next, 20, 100.0);
-            let (store, due) = (StoreId::new(1), VirtualTime::new(timeout_us));
-            let timer = Timer { store, term: Term::new(1), started: VirtualTime::ZERO, due };
-            motion.timers = [(store, DisplayedTimer { timer, reset_ms: -PULSE_MS })].into();
-            assert_eq!(motion.next_picture(100.0, 0.0), expected, "{timeout_us}, {sent_us}");
-        }
+        assert!(motion.is_animating(150.0) && !motion.is_animating(400.0));
     }
 
     #[test]
@@ -463,10 +408,7 @@ mod tests {
             frame.messages[0].significance = significance;
             let mut motion = Motion::default();
             push(&mut motion, &frame, 20, 0.0);
-            frame.now = VirtualTime::new(3_000);
-            push(&mut motion, &frame, 20, 100.0);
-            let rests = motion.next_picture(150.0, idle_ms) == SLOW;
-            assert_eq!(rests, may_rest, "{significance:?} at {idle_ms} ms");
+            assert_eq!(motion.may_rest(idle_ms), may_rest, "{significance:?} at {idle_ms} ms");
         }
     }
 
@@ -525,7 +467,7 @@ mod tests {
         push(&mut motion, &frame, 1_000, 0.0);
         let running = picture(&mut motion, 0.0);
         assert_eq!((running.flows.len(), running.dots.len()), (1, 0));
-        assert_eq!(motion.next_picture(0.0, 0.0), NextPicture::NextFrame);
+        assert!(!motion.is_animating(0.0));
 
         frame.pace.running = false;
         push(&mut motion, &frame, 1_000, 100.0);

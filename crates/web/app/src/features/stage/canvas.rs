@@ -10,7 +10,7 @@ use app_logic::{
     Msg,
     cluster::messages::MessageKey,
     features::stage::{
-        Annotations, Layout, MessageMsg, Motion, NextPicture, Picture, Point, Surroundings, Traffic,
+        Annotations, Layout, MessageMsg, Motion, Picture, Point, Surroundings, Traffic,
     },
 };
 use gloo_events::{EventListener, EventListenerOptions};
@@ -29,6 +29,9 @@ use crate::hooks::{
     use_media_query, use_pixel_ratio, use_reduced_motion, use_selector, use_translation,
 };
 
+/// While the page rests, the time between two pictures that have only heartbeats and timers.
+/// Without a GPU, any picture is expensive, and a tab stays open for hours.
+const RESTING_INTERVAL_MS: u32 = 50;
 /// The events that show that someone is using the page.
 const INPUT_EVENTS: [&str; 4] = ["pointermove", "pointerdown", "keydown", "wheel"];
 
@@ -196,14 +199,11 @@ fn draw(shared: &Rc<RefCell<Animation>>) {
             draw(&shared);
         }
     };
-    let idle_ms = real_ms - animation.last_input_ms;
-    animation.next_draw = match animation.motion.next_picture(real_ms, idle_ms) {
-        NextPicture::NextFrame => None,
-        NextPicture::After { ms } => {
-            Some(ScheduledDraw::Later { _handle: Timeout::new(ms, draw_again) })
-        }
-        NextPicture::NextRefresh => Some(ScheduledDraw::NextRefresh {
-            _handle: request_animation_frame(move |_| draw_again()),
-        }),
+    animation.next_draw = if !animation.motion.is_animating(real_ms) {
+        None
+    } else if animation.motion.may_rest(real_ms - animation.last_input_ms) {
+        Some(ScheduledDraw::Later { _handle: Timeout::new(RESTING_INTERVAL_MS, draw_again) })
+    } else {
+        Some(ScheduledDraw::NextRefresh { _handle: request_animation_frame(move |_| draw_again()) })
     };
 }
