@@ -40,8 +40,8 @@ const MAX_FOLLOWED_EVENTS: usize = 1_250;
 /// Maximum number of history events that the worker replays to resume following. A longer replay
 /// would block the linearizability check.
 const MAX_BACKLOG_EVENTS: usize = 1 << 16;
-/// For these two limits, a write counts as one more event for every so many bytes of its value. The
-/// worker keeps another copy of each value for each store.
+/// The number of value bytes that count as one event in the two limits above. Large values are
+/// expensive to follow, because the worker keeps a copy of each for every store.
 const VALUE_BYTES_PER_EVENT: usize = 256;
 /// Maximum size of the chunks buffered for the worker, in bytes. Beyond that, the next job reads
 /// the whole recording again.

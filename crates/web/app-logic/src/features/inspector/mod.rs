@@ -43,8 +43,8 @@ const IDLE_POLL_INTERVAL_MS: f64 = 1_000.0;
 /// How often a disk is read while the frames show no write. A write or an injected fault can reach
 /// the real disk after its frame.
 const MAX_IDLE_DISK_READS: u32 = 3;
-/// Each read loads the whole disk. To keep its share of the CPU constant, the next one waits a
-/// real millisecond for every so many bytes, of which a row counts for at least `ROW_COST_BYTES`.
+/// The maximum read rate, in bytes per real millisecond. Each read loads the whole disk, so a
+/// larger disk is read less often. A row counts as at least `ROW_COST_BYTES`.
 const DISK_BYTES_PER_MS: usize = 8_000;
 const ROW_COST_BYTES: usize = 2_000;
 /// An unanswered query is sent again after this many real milliseconds.
