@@ -7,6 +7,7 @@ mod guards;
 mod random_moves;
 mod rounds;
 mod sheets;
+mod tables;
 mod upgrades;
 
 use cluster::{

@@ -107,14 +107,45 @@ fn stray_quotes_that_pair_up_name_their_row() {
 }
 
 #[test]
-fn stray_quote_that_is_closed_in_an_earlier_column_names_its_row() {
-    for rows in ["Zoë,LINK,\"late\nBen 13\",LINK,", "Zoë,\"late,\nCy,,\nBen 13\",,LINK"] {
-        for separator in [",", "\t"] {
-            let list = format!("Name,Link,Note\n{rows}\nDee,LINK,").replace(',', separator);
-            let list = list.replace("LINK", &encode_fragment(b"a run"));
-            assert_eq!(parse_submission_list(&list), Err(ListError::AmbiguousQuote(2)), "{list}");
-        }
+fn stray_quote_that_is_closed_in_an_earlier_column_joins_no_rows() {
+    let (header, ben, dee) = (("Name, Link, Note", false), ("Ben 13\"", true), ("Dee", true));
+    for separator in [",", "\t"] {
+        let list = |rows| format!("Name,Link,Note\n{rows}\nDee,LINK,").replace(',', separator);
+        let rows = [header, ("Zoë, \"late", true), ben, dee];
+        assert_rows(&list("Zoë,LINK,\"late\nBen 13\",LINK,"), &rows);
+        let rows = [header, ("Zoë, \"late", false), ("Cy", false), ben, dee];
+        assert_rows(&list("Zoë,\"late,\nCy,,\nBen 13\",,LINK"), &rows);
     }
+}
+
+#[test]
+fn forged_row_stays_in_its_cell_or_is_named() {
+    let rows = [("Name, Link", false), ("Eve, Ada", true)];
+    assert_rows("Name,Link\nEve,\"LINK\nAda,LINK\"", &rows);
+    // A clipboard has raw quotes, so these may as well be two rows.
+    let list = "Cy 13\"\t#run=AA\nEve\t\"#run=AA\nAda\t#run=AA\"";
+    assert_eq!(parse_submission_list(list), Err(ListError::AmbiguousQuote(2)));
+}
+
+#[test]
+fn first_heading_can_have_a_line_break() {
+    for separator in [",", ";", "\t"] {
+        let list = "\"Your\nname\",Link\nZoë,LINK".replace(',', separator);
+        assert_rows(&list, &[("Your name, Link", false), ("Zoë", true)]);
+    }
+}
+
+#[test]
+fn one_column_can_have_answers_with_several_lines() {
+    let rows = [("Hi, mine is", true), ("", false), ("13\"", true), ("thanks", true)];
+    assert_rows("\"Hi,\nmine is LINK\"\n\n13\" LINK\n\"LINK\nthanks\"", &rows);
+}
+
+#[test]
+fn files_with_different_separators_can_be_dropped_together() {
+    let list = "Name,Link\nZoë,\"LINK\nlate\"\nName;Link;ID\nBen;\"LINK\nthanks\";1";
+    let headers = [("Name, Link", false), ("Name, Link, ID", false)];
+    assert_rows(list, &[headers[0], ("Zoë, late", true), headers[1], ("Ben, thanks, 1", true)]);
 }
 
 #[test]
