@@ -4,7 +4,8 @@
 //! cell, so the whole text decides:
 //!
 //! 1. A file that follows RFC 4180 is read that way if it is rectangular, or if its quoting shows
-//!    that a program wrote it. Only what may be ditto marks in one column makes it ambiguous.
+//!    that a program wrote it. It is ambiguous only if its quotes may be ditto marks in one column,
+//!    or if its lines form a table of the same width.
 //! 2. A clipboard, which has raw quotes, is read that way if it is rectangular and no cell could be
 //!    whole rows.
 //! 3. If either is ragged or has one column, it is read that way if no cell seems to hold rows.
@@ -241,7 +242,11 @@ impl<'a> Reading<'a> {
         let is_doubtful = |row: &Row| {
             let mut cells = row.cells_like_whole_rows(separators);
             if is_export {
-                cells.any(|cell| has_ditto_marks(cell, separators))
+                let are_lines_a_table = !is_from_program && line_width == self.width;
+                cells.any(|cell| {
+                    has_ditto_marks(cell, separators)
+                        || (are_lines_a_table && has_bare_separator(cell, separators))
+                })
             } else if self.width.is_some() {
                 cells.next().is_some() || line_width == self.width
             } else {

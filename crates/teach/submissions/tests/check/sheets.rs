@@ -121,10 +121,20 @@ fn stray_quote_that_is_closed_in_an_earlier_column_joins_no_rows() {
 #[test]
 fn forged_row_stays_in_its_cell_or_is_named() {
     let rows = [("Name, Link", false), ("Eve, Ada", true)];
-    assert_rows("Name,Link\nEve,\"LINK\nAda,LINK\"", &rows);
+    assert_rows("\"Name\",\"Link\"\n\"Eve\",\"LINK\nAda,LINK\"", &rows);
     // A clipboard has raw quotes, so these may as well be two rows.
     let list = "Cy 13\"\t#run=AA\nEve\t\"#run=AA\nAda\t#run=AA\"";
     assert_eq!(parse_submission_list(list), Err(ListError::AmbiguousQuote(2)));
+}
+
+#[test]
+fn text_that_is_a_table_in_both_readings_names_its_row() {
+    for separator in [",", ";", "\t"] {
+        let list = "Name,Link,Note\nZoë,#run=AA,\"late\nBen,#run=BB,13\"".replace(',', separator);
+        assert_eq!(parse_submission_list(&list), Err(ListError::AmbiguousQuote(2)), "{list}");
+    }
+    let rows = [("Name, Link", false), ("Zoë, thanks, Zoë", true)];
+    assert_rows("Name,Link\nZoë,\"LINK\nthanks, Zoë\"", &rows);
 }
 
 #[test]
