@@ -70,3 +70,13 @@ async fn focus_survives_dismissing_the_guide_and_starting_over() {
     let mut page = mount("stores=3&welcome=1").await;
     activate_all(&mut page, &["guide-dismiss", "start-over", "confirm-yes"]).await;
 }
+
+#[wasm_bindgen_test]
+async fn focus_returns_to_make_a_figure_after_cancel() {
+    let mut page = mount("stores=3").await;
+    activate_all(&mut page, &["share-open"]).await;
+    page.hold_replays();
+    activate_all(&mut page, &["share-figure", "share-figure-cancel"]).await;
+    assert!(!page.has_element(&by("share-figure-cancel")));
+    assert_eq!(browser::focused_element(), Some(page.find(&by("share-figure"))));
+}

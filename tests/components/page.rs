@@ -295,6 +295,11 @@ impl Page {
         self.conductor.answers_jobs = true;
     }
 
+    /// Leaves the following replay jobs pending.
+    pub(crate) const fn hold_replays(&mut self) {
+        self.conductor.answers_jobs = false;
+    }
+
     /// Executes an action without involving the views.
     pub(crate) async fn act(&mut self, action: Action) {
         let result = self.conductor.sim.act(action);
