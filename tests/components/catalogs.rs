@@ -49,7 +49,7 @@ async fn lesson_opens_beside_the_users_cluster() {
 async fn figures_are_listed_even_if_the_lessons_fail_to_load() {
     let mut page = Page::mount("").await;
     page.click(&by("learn-open")).await;
-    page.inject_event(Event::Lesson(FromLesson::Refused("offline".to_owned()))).await;
+    page.inject_event(Event::Lesson(FromLesson::failure("offline"))).await;
     assert!(page.text(&(by("learn") + " [role='alert']")).contains("offline"));
     page.click(&by("tab-figures")).await;
     assert_eq!(page.find_all("[data-testid^='scenario-']").len(), BUILT_IN_SCENARIOS.len());

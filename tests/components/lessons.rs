@@ -124,7 +124,7 @@ async fn unknown_lesson_shows_error_and_cluster_runs() {
     assert!(page.take_effects().contains(&fetch));
 
     let reason = "the file is missing";
-    let refusal = FromLesson::Refused(reason.to_owned());
+    let refusal = FromLesson::failure(reason);
     page.inject_event(Event::Lesson(refusal)).await;
     assert!(page.text(&by("lesson-failure")).contains(reason));
     assert!(page.frame().pace.running);

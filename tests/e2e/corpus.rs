@@ -313,7 +313,8 @@ async fn preferences_are_kept() -> Result<()> {
 fn changed_figure(change: fn(&mut Recording)) -> Result<(String, Recording)> {
     let url = read(26, "links/figure-crash.txt")?;
     let fragment = &url[url.find('#').context("no fragment")?..];
-    let payload = LinkPayload::decode(&decode_fragment(fragment).context("no run")??)?;
+    let bytes = decode_fragment(fragment).context("no run")?.ok().context("damaged link")?;
+    let payload = LinkPayload::decode(&bytes)?;
     let mut recording = Recording::decode_any(&payload.recording)?;
     change(&mut recording);
     let figure = payload.figure.context("no figure")?;

@@ -36,6 +36,26 @@ submissions-no-goal = The challenge has no goal. Enter one, such as leads(S3).
 submissions-needs-file = The challenge starts from the file { $file }. Choose that file too.
 submissions-invalid = Invalid challenge: { $reason }
 
+## Why a challenge is invalid
+
+submissions-task-no-assignment = no challenge is given; provide the assignment or its scenario file
+submissions-task-not-an-assignment = this URL is not an assignment; use the playground's URL, iframe or element
+submissions-task-two-starts = the assignment does not start from the file { $file }; remove one of them
+submissions-task-no-goal = the challenge has no goal; add one, such as leads(S3)
+submissions-task-needs-file = the challenge requires the file { $file }; provide it as well
+submissions-task-not-text = cannot read { $file }: { $reason }
+submissions-task-goal = invalid goal: { $reason }
+submissions-task-allow = invalid allow = { $text }; use { $choices }
+submissions-task-attribute = { $name } = { $text } is invalid
+submissions-task-lesson = lesson links cannot be checked; use a scenario without `steps`
+submissions-task-real-disks = runs with real disks are not reproducible; remove disks="real"
+submissions-task-reload = a challenge with a bug cannot start after a reload; start over and record it again
+submissions-task-truncated = the link is truncated; copy all of it
+submissions-task-corrupt = the link is corrupt; copy it again
+submissions-task-recording = cannot read the challenge's recording: { $reason }
+submissions-task-replay = cannot replay the challenge's recording: { $reason }
+submissions-task-start = failed to start the challenge: { $reason }
+
 ## The report
 
 submissions-progress = Checking: { $done } of { $lines }

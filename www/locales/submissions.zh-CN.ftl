@@ -36,6 +36,26 @@ submissions-no-goal = 挑战没有目标。请填写一个，例如 leads(S3)。
 submissions-needs-file = 挑战从文件 { $file } 开始。请同时选择该文件。
 submissions-invalid = 挑战无法使用：{ $reason }
 
+## Why a challenge is invalid
+
+submissions-task-no-assignment = 未指定挑战，请提供作业或它的场景文件
+submissions-task-not-an-assignment = 这个 URL 不是作业，请使用 Playground 的 URL、iframe 或元素
+submissions-task-two-starts = 这份作业并非从文件 { $file } 开始，请移除其中一个
+submissions-task-no-goal = 挑战没有目标，请添加一个，例如 leads(S3)
+submissions-task-needs-file = 挑战需要文件 { $file }，请一并提供
+submissions-task-not-text = 无法读取 { $file }：{ $reason }
+submissions-task-goal = 目标无效：{ $reason }
+submissions-task-allow = allow = { $text } 无效，有效的值为 { $choices }
+submissions-task-attribute = { $name } = { $text } 无效
+submissions-task-lesson = 无法检查课程的链接，请使用没有 `steps` 的场景
+submissions-task-real-disks = 使用真实磁盘的运行无法复现，请删除 disks="real"
+submissions-task-reload = 带有缺陷的挑战不能从页面刷新之后开始，请从头重新录制
+submissions-task-truncated = 链接不完整，请复制完整的链接
+submissions-task-corrupt = 链接已损坏，请重新复制
+submissions-task-recording = 无法读取挑战的录制：{ $reason }
+submissions-task-replay = 无法重放挑战的录制：{ $reason }
+submissions-task-start = 无法启动挑战：{ $reason }
+
 ## The report
 
 submissions-progress = 正在检查：{ $done } / { $lines }

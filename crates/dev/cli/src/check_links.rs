@@ -94,7 +94,8 @@ fn check_submissions(options: &CheckLinks, locale: &Locale) -> Result<Report> {
         file: options.scenario.as_deref().map(read_file).transpose()?,
         goal: options.goal.clone().unwrap_or_default(),
         allow: options.allow.clone().unwrap_or_default(),
-    })?;
+    })
+    .map_err(|error| anyhow!(locale.translate(&error.reason())))?;
     let list = read_list(&options.file, locale)?;
     let rows = check_in_parallel(&challenge, &list, locale);
     Ok(report::build_report(&challenge, rows, locale))

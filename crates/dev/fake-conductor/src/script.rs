@@ -1,7 +1,7 @@
 //! Runs the setup of a scenario, and the tasks of a lesson.
 
 use anyhow::Result;
-use protocol::{FromConductor, ScriptFailure, script::ScriptStop};
+use protocol::{FromConductor, ScriptFailure, lesson::Text, script::ScriptStop};
 use scenario::{Script, ScriptStep};
 
 use crate::FakeConductor;
@@ -13,7 +13,7 @@ impl FakeConductor {
             Ok(script) => {
                 self.fast_forward(script.with_line_numbers(numbers)).map_err(ScriptFailure::Stopped)
             }
-            Err(error) => Err(ScriptFailure::Line(error.to_string())),
+            Err(error) => Err(ScriptFailure::invalid_line(&error.line)),
         };
         self.finish_script(result.map(|()| false));
     }
@@ -45,7 +45,11 @@ impl FakeConductor {
         match self.follow_clock(&mut task, real_ms) {
             Ok(true) => self.finish_script(Ok(false)),
             Ok(false) => self.task = Some(task),
-            Err(error) => self.finish_script(Err(ScriptFailure::Line(error.to_string()))),
+            Err(error) => {
+                self.finish_script(Err(ScriptFailure::Line(Text::untranslated(
+                    &error.to_string(),
+                ))));
+            }
         }
     }
 

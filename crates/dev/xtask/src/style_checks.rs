@@ -48,7 +48,7 @@ const BANNED_TYPES: [&str; 6] = [
 pub(crate) const LOCALES: [&str; 2] = ["en", "zh-CN"];
 /// File name prefixes of the shared locale files. Each must exist in every language. `app-logic`
 /// tests the files of the page's features.
-const LOCALE_FILE_PREFIXES: [&str; 2] = ["scripts.", "submissions."];
+const LOCALE_FILE_PREFIXES: [&str; 4] = ["script-errors.", "scripts.", "shared.", "submissions."];
 
 /// Checks all rules and prints the violations.
 pub(crate) fn run(progress: &StepDisplay) -> Result<()> {

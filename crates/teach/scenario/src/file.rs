@@ -3,6 +3,7 @@
 use std::{collections::BTreeMap, fmt};
 
 use frames::permission::{self, Permission};
+use i18n::{Message, message};
 use serde::{
     Deserialize, Deserializer,
     de::{DeserializeSeed, Error, MapAccess, Visitor},
@@ -20,9 +21,11 @@ use types::{
 };
 
 use crate::{
-    Condition, Goal, GoalError, Line,
-    limit::{TOO_LONG, first_line_past_limit},
+    Condition, Goal, GoalError, Line, SyntaxError,
+    limit::first_line_past_limit,
     line_index::LineIndex,
+    texts::{self, quote},
+    toml_error::{self, reject},
 };
 
 /// A scripted run. With a goal it is a challenge, and with steps it is a lesson.
@@ -177,7 +180,7 @@ struct Name(&'static SettingSpec);
 impl<'de> Deserialize<'de> for Name {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let name = String::deserialize(deserializer)?;
-        SettingSpec::by_name(&name).map(Name).map_err(Error::custom)
+        SettingSpec::by_name(&name).map(Name).map_err(reject)
     }
 }
 
@@ -186,8 +189,8 @@ struct Value(&'static SettingSpec);
 
 impl Value {
     fn parse_and_validate<E: Error>(self, text: &str) -> Result<String, E> {
-        let value = self.0.parse(text).map_err(E::custom)?;
-        self.0.set(&mut Settings::default(), value).map_err(E::custom)?;
+        let value = self.0.parse(text).map_err(reject)?;
+        self.0.set(&mut Settings::default(), value).map_err(reject)?;
         Ok(text.to_owned())
     }
 }
@@ -218,24 +221,18 @@ impl Visitor<'_> for Value {
 
 /// An error loading or parsing a scenario file.
 #[derive(Debug, thiserror::Error)]
+#[error("{}", texts::english(&self.message()))]
 pub enum ReadError {
     /// A built-in lesson was not found, or the network request failed.
-    #[error("lesson {name:?} does not exist or could not be loaded")]
     Missing {
         /// The lesson ID.
         name: String,
     },
     /// A file could not be loaded from its URL.
-    #[error(
-        "{address} could not be loaded. If it is on a different site from the playground, that \
-         site must send Access-Control-Allow-Origin."
-    )]
     NotLoaded { address: String },
     /// The script in a link cannot be decompressed, is too large, or is a lesson.
-    #[error("the link contains no figure or challenge; copy it again")]
     Link,
     /// The file is invalid.
-    #[error("{file}, line {line}: {problem}")]
     Invalid {
         /// The name of the file.
         file: String,
@@ -247,52 +244,87 @@ pub enum ReadError {
 
 /// What is wrong with a scenario or course test file.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{}", texts::english(&self.message()))]
 pub enum FileProblem {
-    #[error("{}", .0.message())]
     Toml(toml::de::Error),
-    #[error("a file can be at most {max_kb} KB")]
+    Syntax(#[from] SyntaxError),
     TooLarge { max_kb: usize },
-    #[error("{TOO_LONG}")]
     TooLong,
-    #[error(transparent)]
     Settings(#[from] SettingError),
-    #[error(transparent)]
     Goal(#[from] GoalError),
-    #[error("valid values are {}", permission::VALID_NAMES)]
     UnknownPermission,
-    #[error("there is no {0}; increase `stores` in the settings")]
     UnknownStoreInGoal(StoreId),
-    #[error("{line:?}: there is no {store}; increase `stores` in the settings")]
     UnknownStore { line: String, store: StoreId },
-    #[error("this is not a lesson; add `lesson` and `steps`")]
     NotALesson,
-    #[error("a lesson needs both `lesson` and `steps`")]
     IncompleteLesson,
-    #[error("a lesson cannot have `stages`; use `steps` instead")]
     LessonWithStages,
-    #[error("a lesson cannot have `goal`; use `until` instead")]
     LessonWithGoal,
-    #[error("a challenge needs a `goal`")]
     ChallengeWithoutGoal,
-    #[error("add one `progress` text for each condition of the goal, or remove `progress`")]
     ChallengeProgress,
-    #[error("a challenge with a `rule` needs `allow` without `bugs`, and only one stage")]
     ChallengeMoves,
-    #[error("exactly one answer must be correct")]
     CorrectAnswerCount,
-    #[error("a question cannot have `solution`; move it to the next step")]
     QuestionWithSolution,
-    #[error("`solution` needs `until`")]
     SolutionWithoutUntil,
-    #[error("every stage needs a `script`, except for the first, which shows the end of `before`")]
     StageScript,
-    #[error("{test}: unknown fault {fault:?}; define it in `rounds.faults`")]
     UnknownFault { test: String, fault: String },
-    #[error("{test}: specify either `clients`, or `checks` and `steps`")]
     AmbiguousTest { test: String },
 }
 
+impl FileProblem {
+    /// The problem without its location, for [`texts::translate`].
+    #[must_use]
+    pub fn message(&self) -> Message {
+        let no_store =
+            |store: &StoreId| message!("script-error-unknown-store", store = store.to_string());
+        match self {
+            Self::Toml(error) => toml_error::describe(error),
+            Self::Syntax(error) => error.message(),
+            Self::Settings(error) => texts::setting_error(error),
+            Self::Goal(error) => error.message(),
+            Self::TooLarge { max_kb } => message!("script-error-too-large", limit = *max_kb),
+            Self::UnknownPermission => {
+                message!("script-error-permission", choices = permission::VALID_NAMES)
+            }
+            Self::UnknownStoreInGoal(store) => no_store(store),
+            Self::UnknownStore { line, store } => texts::in_text(line, no_store(store)),
+            Self::TooLong => message!("script-error-too-long"),
+            Self::NotALesson => message!("script-error-not-a-lesson"),
+            Self::IncompleteLesson => message!("script-error-incomplete-lesson"),
+            Self::LessonWithStages => message!("script-error-lesson-stages"),
+            Self::LessonWithGoal => message!("script-error-lesson-goal"),
+            Self::ChallengeWithoutGoal => message!("script-error-challenge-goal"),
+            Self::ChallengeProgress => message!("script-error-challenge-progress"),
+            Self::ChallengeMoves => message!("script-error-challenge-moves"),
+            Self::CorrectAnswerCount => message!("script-error-correct-answers"),
+            Self::QuestionWithSolution => message!("script-error-question-solution"),
+            Self::SolutionWithoutUntil => message!("script-error-solution-until"),
+            Self::StageScript => message!("script-error-stage-script"),
+            Self::UnknownFault { test, fault } => {
+                message!("script-error-unknown-fault", test = test.as_str(), fault = quote(fault))
+            }
+            Self::AmbiguousTest { test } => {
+                message!("script-error-ambiguous-test", test = test.as_str())
+            }
+        }
+    }
+}
+
 impl ReadError {
+    /// The error, for [`texts::translate`].
+    #[must_use]
+    pub fn message(&self) -> Message {
+        match self {
+            Self::Missing { name } => message!("script-error-missing-lesson", name = quote(name)),
+            Self::NotLoaded { address } => {
+                message!("script-error-not-loaded", address = texts::file_name(address))
+            }
+            Self::Link => message!("script-error-link"),
+            Self::Invalid { file, line, problem } => {
+                texts::in_file(file, texts::at_line(Some(*line), problem.message()))
+            }
+        }
+    }
+
     /// Creates an error at byte offset `at` of the file.
     pub(crate) fn at(file: &str, text: &str, at: usize, problem: FileProblem) -> Self {
         Self::Invalid {
@@ -305,7 +337,7 @@ impl ReadError {
     /// Converts a TOML parse error.
     pub(crate) fn from_toml_error(file: &str, text: &str, error: toml::de::Error) -> Self {
         let at = error.span().map_or(0, |span| span.start);
-        Self::at(file, text, at, FileProblem::Toml(error))
+        Self::at(file, text, at, toml_error::cause(error))
     }
 }
 

@@ -1,10 +1,11 @@
 //! Challenge goals, such as `leads(S3) or leads(S4); always up(S1 S2)`.
 
 use frames::Frame;
+use i18n::{Message, message};
 use teach_types::{challenge::Damage, lesson::GoalResult};
 use types::{id::StoreId, time::VirtualTime, verdict::HistoryVerdict};
 
-use crate::{Condition, ConditionTracker, SyntaxError};
+use crate::{Condition, ConditionTracker, SyntaxError, texts};
 
 /// Maximum number of conditions in a goal.
 const MAX_CONDITIONS: usize = 20;
@@ -13,13 +14,25 @@ const ALWAYS_PREFIX: &str = "always ";
 
 /// Why a goal is invalid.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{}", texts::english(&self.message()))]
 pub enum GoalError {
-    #[error(transparent)]
     Syntax(#[from] SyntaxError),
-    #[error("a goal can have at most {MAX_CONDITIONS} conditions")]
     TooManyConditions,
-    #[error("a goal needs a condition without `always`")]
     OnlyAlways,
+}
+
+impl GoalError {
+    /// The error, for [`texts::translate`].
+    #[must_use]
+    pub fn message(&self) -> Message {
+        match self {
+            Self::Syntax(error) => error.message(),
+            Self::TooManyConditions => {
+                message!("script-error-goal-too-long", limit = MAX_CONDITIONS)
+            }
+            Self::OnlyAlways => message!("script-error-goal-only-always"),
+        }
+    }
 }
 
 /// A goal and one run's progress toward it.

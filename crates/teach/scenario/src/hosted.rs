@@ -10,7 +10,7 @@ use teach_types::{
 use crate::{Changes, Line, ReadError, Scenario, challenge::instructions_hash, source};
 
 /// Display name for a file without a URL.
-const DEFAULT_FILE_NAME: &str = "the file";
+pub(crate) const DEFAULT_FILE_NAME: &str = "the file";
 
 /// Parses an instructor's file. `text` is `None` if the file failed to load, or if `address` is
 /// the fragment of a link that contains it.

@@ -10,6 +10,7 @@
 //! * [`challenge`] decides whether the injected bug caused a user's win.
 //! * [`draft`] turns a run into a script, and [`source`] puts a script into a link.
 //! * [`course`] runs the tests of TinyKV and MIT 6.824, and [`bug`] demonstrates injected bugs.
+//! * [`texts`] formats the errors that an author sees.
 
 pub mod bug;
 pub mod challenge;
@@ -30,6 +31,8 @@ mod parse;
 mod run;
 mod script;
 pub mod source;
+pub mod texts;
+mod toml_error;
 
 pub use check::{CheckError, Section, check};
 pub use condition::{Condition, ConditionTracker, max_timeout_us};

@@ -11,9 +11,6 @@ use crate::Line;
 /// Allows for the separators of stages, which their author has not written.
 const SLACK_US: u64 = 1_000 * US_PER_MS;
 
-/// The message of every error about the limit.
-pub(crate) const TOO_LONG: &str = "a script may take at most one hour and 1,000,000 events";
-
 /// The position at which a script has started.
 #[derive(Debug, Clone, Copy)]
 pub(crate) struct Budget {

@@ -2,6 +2,7 @@
 
 use std::{fmt, marker::PhantomData};
 
+use i18n::{Key, Message, key, message};
 use serde::{
     Deserializer,
     de::{Error, Visitor},
@@ -11,9 +12,11 @@ use types::{
     time::US_PER_MS,
 };
 
+use crate::{texts, toml_error::reject};
+
 /// A syntax error in a scenario line.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
-#[error("{line:?}: {problem}")]
+#[error("{}", texts::english(&self.message()))]
 pub struct SyntaxError {
     /// The source text of the line.
     pub line: String,
@@ -22,49 +25,82 @@ pub struct SyntaxError {
 
 /// What is wrong with a line.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{}", texts::english(&self.message()))]
 pub enum ParseError {
-    /// The line does not have the described form.
-    #[error("expected {0}")]
-    Expected(&'static str),
-    #[error("expected =, >= or <= after {0}")]
+    /// The line does not have the form that this message describes.
+    Expected(Key),
+    /// The line does not look like this example, which is the same in every language.
+    Form(&'static str),
     MissingComparison(String),
-    #[error("unexpected {0:?}")]
     Unexpected(String),
-    #[error("{0:?} is not a number")]
     Number(String),
-    #[error("{0:?} is not a store; use the form S1")]
     Store(String),
-    #[error("{0:?} is not a region; use the form R1")]
     Region(String),
-    #[error("{0:?} is not a term; use the form term >= 2")]
     Term(String),
-    #[error("{0:?} is not a duration; use the form 2 s or 300 ms")]
     Duration(String),
-    #[error("{0:?} is not a whole number of milliseconds")]
     FractionalMilliseconds(String),
-    #[error("{0:?} is longer than an hour")]
     DurationTooLong(String),
-    #[error("{0:?} is not one of open, done, mismatch, unknown, stale, refused")]
     OperationState(String),
-    #[error("{0:?} is neither an instruction nor a condition")]
     UnknownKeyword(String),
-    #[error("write {0:?} in lowercase")]
     Uppercase(String),
-    #[error("{0:?} is an instruction; give it a line of its own, and check its arguments")]
     MisplacedInstruction(String),
-    #[error("unknown invariant {0:?}; use the form R7")]
     UnknownInvariant(String),
-    #[error("unknown link setting {0:?}; see docs/reference/scenarios.md")]
     UnknownLinkSetting(String),
-    #[error("unknown workload setting {0:?}; see docs/reference/scenarios.md")]
     UnknownWorkloadSetting(String),
-    #[error("{name} must be {min} to {max}")]
-    OutOfRange { name: &'static str, min: u32, max: u32 },
+    OutOfRange {
+        name: &'static str,
+        min: u32,
+        max: u32,
+    },
+}
+
+impl ParseError {
+    fn message(&self) -> Message {
+        let quoting = |key: Key, text| message!(key, text = texts::quote(text));
+        match self {
+            Self::Expected(key) => Message::new(*key),
+            Self::Form(form) => message!("script-error-expected", form = *form),
+            Self::MissingComparison(name) => {
+                message!("script-error-comparison", name = name.as_str())
+            }
+            Self::Unexpected(text) => quoting(key!("script-error-unexpected"), text),
+            Self::Number(text) => quoting(key!("script-error-number"), text),
+            Self::Store(text) => quoting(key!("script-error-store"), text),
+            Self::Region(text) => quoting(key!("script-error-region"), text),
+            Self::Term(text) => quoting(key!("script-error-term"), text),
+            Self::Duration(text) => quoting(key!("script-error-duration"), text),
+            Self::FractionalMilliseconds(text) => quoting(key!("script-error-fractional-ms"), text),
+            Self::DurationTooLong(text) => quoting(key!("script-error-duration-too-long"), text),
+            Self::OperationState(text) => quoting(key!("script-error-operation-state"), text),
+            Self::UnknownKeyword(text) => quoting(key!("script-error-unknown-keyword"), text),
+            Self::Uppercase(text) => quoting(key!("script-error-uppercase"), text),
+            Self::MisplacedInstruction(text) => quoting(key!("script-error-misplaced"), text),
+            Self::UnknownInvariant(text) => quoting(key!("script-error-unknown-invariant"), text),
+            Self::UnknownLinkSetting(text) => {
+                quoting(key!("script-error-unknown-link-setting"), text)
+            }
+            Self::UnknownWorkloadSetting(text) => {
+                quoting(key!("script-error-unknown-workload-setting"), text)
+            }
+            Self::OutOfRange { name, min, max } => message!(
+                "script-error-out-of-range",
+                name = *name,
+                min = u64::from(*min),
+                max = u64::from(*max)
+            ),
+        }
+    }
 }
 
 impl SyntaxError {
     pub(crate) fn new(line: &str, problem: ParseError) -> Self {
         Self { line: line.to_owned(), problem }
+    }
+
+    /// Quotes the line, and says what is wrong with it.
+    #[must_use]
+    pub fn message(&self) -> Message {
+        texts::in_text(&self.line, self.problem.message())
     }
 }
 
@@ -84,7 +120,7 @@ where
         }
 
         fn visit_str<E: Error>(self, text: &str) -> Result<T, E> {
-            T::try_from(text.to_owned()).map_err(E::custom)
+            T::try_from(text.to_owned()).map_err(reject)
         }
     }
     deserializer.deserialize_str(LineVisitor(PhantomData))
@@ -165,7 +201,7 @@ pub(crate) fn parse_stores(text: &str) -> Result<Vec<StoreId>, ParseError> {
     let stores: Vec<StoreId> =
         text.split_whitespace().map(parse_store).collect::<Result<_, _>>()?;
     if stores.is_empty() {
-        return Err(ParseError::Expected("at least one store, such as S1"));
+        return Err(ParseError::Expected(key!("script-error-expected-store")));
     }
     Ok(stores)
 }
@@ -182,7 +218,7 @@ pub(crate) fn parse_groups(text: &str) -> Result<Vec<Vec<StoreId>>, ParseError> 
 
 /// Parses `S1 -> S2`.
 pub(crate) fn parse_link(text: &str) -> Result<(StoreId, StoreId), ParseError> {
-    let (from, to) = text.split_once("->").ok_or(ParseError::Expected("S1 -> S2"))?;
+    let (from, to) = text.split_once("->").ok_or(ParseError::Form("S1 -> S2"))?;
     Ok((parse_store(from)?, parse_store(to)?))
 }
 
@@ -193,7 +229,7 @@ pub(crate) fn parse_links(text: &str) -> Result<Vec<(StoreId, StoreId)>, ParseEr
     }
     match parse_stores(text)?[..] {
         [one, other] => Ok(vec![(one, other), (other, one)]),
-        _ => Err(ParseError::Expected("S1 S2 or S1 -> S2")),
+        _ => Err(ParseError::Expected(key!("script-error-expected-links"))),
     }
 }
 

@@ -17,8 +17,7 @@ use types::{
 };
 
 use crate::{
-    Changes, Condition, ConditionTracker, Instruction, Line, Scenario,
-    limit::{Budget, TOO_LONG},
+    Changes, Condition, ConditionTracker, Instruction, Line, Scenario, limit::Budget,
     max_timeout_us,
 };
 
@@ -52,7 +51,7 @@ pub enum RunError {
         missing: Vec<String>,
         parts: Vec<ConditionPart>,
     },
-    #[error("{TOO_LONG}")]
+    #[error("the script exceeds its limit of time or events")]
     TooLong,
     /// Wraps an error with its line number in the file.
     #[error("line {number}: {error}")]

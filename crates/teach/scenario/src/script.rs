@@ -7,6 +7,7 @@ use frames::{
     Frame,
     action::{Action, ActionError},
 };
+use i18n::{Message, message};
 use teach_types::script::{ScriptStop, StopReason};
 use types::{
     event::EventId,
@@ -15,8 +16,9 @@ use types::{
 
 use crate::{
     ConditionTracker, Line, SyntaxError,
-    limit::{Budget, TOO_LONG},
+    limit::Budget,
     max_timeout_us,
+    texts::{self, quote},
 };
 
 /// Maximum interval between condition checks on an idle cluster, in virtual microseconds.
@@ -61,13 +63,23 @@ pub enum ScriptStep {
 
 /// Why a script cannot continue. The strings are the source text of the line.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
+#[error("{}", texts::english(&self.message()))]
 pub enum ScriptError {
-    #[error("{0:?} has no target")]
     NoTarget(String),
-    #[error("timed out waiting for {0:?}")]
     Timeout(String),
-    #[error("{TOO_LONG}")]
     TooLong,
+}
+
+impl ScriptError {
+    /// The error, for [`texts::translate`].
+    #[must_use]
+    pub fn message(&self) -> Message {
+        match self {
+            Self::NoTarget(text) => message!("script-error-no-target", text = quote(text)),
+            Self::Timeout(text) => message!("script-error-timeout", text = quote(text)),
+            Self::TooLong => message!("script-error-too-long"),
+        }
+    }
 }
 
 impl Script {
@@ -112,14 +124,9 @@ impl Script {
         Self { line_numbers: line_numbers.to_vec(), ..self }
     }
 
-    /// Returns an error prefix such as `line 7: ` for the line that [`Script::next`] last
-    /// processed, or an empty string if there are no line numbers.
+    /// The 1-based number of the line that [`Script::next`] last processed, if it has one.
     #[must_use]
-    pub fn error_prefix(&self) -> String {
-        self.line_number().map_or_else(String::new, |number| format!("line {number}: "))
-    }
-
-    fn line_number(&self) -> Option<u32> {
+    pub fn line_number(&self) -> Option<u32> {
         self.line_numbers.iter().rev().nth(self.following).copied()
     }
 

@@ -5,11 +5,8 @@ use cluster::{
     MAX_INSTANT, RecordedInput, Recording, RecordingError, SavedCluster,
     replay::{self, Continuation, Divergence},
 };
-use frames::{
-    action::ActionError,
-    permission::{self, Permission},
-};
-use i18n::{Message, message};
+use frames::{action::ActionError, permission::Permission};
+use i18n::{Lang, Message, message};
 use mutants::RULE_REGISTRIES;
 use scenario::{
     Changes, Goal, GoalError, Host, Line, ReadError, Scenario, Script, ScriptError, ScriptStep,
@@ -29,6 +26,8 @@ use types::{
     time::VirtualTime,
 };
 
+use crate::report::load_locale;
+
 /// Attributes that affect neither the run nor its result.
 const DISPLAY_ATTRIBUTES: [&str; 22] = [
     "caption", "class", "dir", "embed", "hidden", "id", "lang", "part", "paused", "role", "show",
@@ -43,48 +42,42 @@ const DISPLAY_ATTRIBUTE_PREFIXES: [&str; 3] = ["aria_", "data_", "on"];
 
 /// An error that prevents submissions from being checked against a [`Task`].
 #[derive(Debug, thiserror::Error)]
+#[error("{}", load_locale(Lang::En).translate(&self.reason()))]
 pub enum TaskError {
-    #[error("no challenge is given; provide the assignment or its scenario file")]
     NoAssignment,
-    #[error("this URL is not an assignment; use the playground's URL, iframe or element")]
     NotAnAssignment,
-    #[error("the assignment does not start from the file {0}; remove one of them")]
     TwoStarts(String),
-    #[error("cannot read {file}: {error}")]
-    NotText { file: String, error: NotText },
-    #[error("the challenge has no goal; add one, such as leads(S3)")]
+    NotText {
+        file: String,
+        error: NotText,
+    },
     NoGoal,
-    #[error("invalid goal: {0}")]
     Goal(#[from] GoalError),
-    #[error("invalid allow = {0:?}; use {words}", words = permission::VALID_NAMES)]
     Allow(String),
-    #[error("the challenge requires the file {0}; provide it as well")]
     NeedsFile(String),
-    #[error("{name} = {value:?} is invalid")]
-    Attribute { name: String, value: String },
-    #[error("lesson links cannot be checked; use a scenario without `steps`")]
+    Attribute {
+        name: String,
+        value: String,
+    },
     Lesson,
-    #[error("runs with real disks are not reproducible; remove disks=\"real\"")]
     RealDisks,
     /// The comparison with correct Raft repeats the run on a new cluster.
-    #[error("a challenge with a bug cannot start after a reload; start over and record it again")]
     BugAfterReload,
-    #[error(transparent)]
-    Link(#[from] LinkError),
-    #[error(transparent)]
+    Link(LinkError),
     Setting(#[from] SettingError),
-    #[error(transparent)]
     File(#[from] ReadError),
-    #[error("cannot read the challenge's recording: {0}")]
     Recording(#[from] RecordingError),
-    #[error("cannot replay the challenge's recording: {0}")]
     Replay(#[from] Divergence),
-    /// A line of the setup script failed. `location` is a prefix such as `line 7: `.
-    #[error("failed to start the challenge: {location}{error}")]
-    Script { location: String, error: ScriptError },
+    /// A line of the setup script failed.
+    Script {
+        line: Option<u32>,
+        error: ScriptError,
+    },
     /// The cluster rejected an action of the setup script.
-    #[error("failed to start the challenge: {location}{error}")]
-    Action { location: String, error: ActionError },
+    Action {
+        line: Option<u32>,
+        error: ActionError,
+    },
 }
 
 /// A challenge whose setup has already run. It can be reused to check any number of submissions.
@@ -225,7 +218,7 @@ impl Embed {
                 "recording" => embed.recording = Some(value),
                 "link" => {
                     let run = value.find('#').and_then(|at| decode_fragment(&value[at..]));
-                    embed.link = Some(run.ok_or_else(invalid)??);
+                    embed.link = Some(run.ok_or_else(invalid)?.map_err(TaskError::Link)?);
                 }
                 "at" => match Line::try_from(format!("run {value} s")) {
                     Ok(Line::Run(us)) => embed.at = Some(VirtualTime::new(us)),
@@ -363,14 +356,12 @@ fn run_scenario(
             at.is_some_and(|at| frame.now >= at && next_at.is_none_or(|next| next > at));
         let step = script
             .next(&frame)
-            .map_err(|error| TaskError::Script { location: script.error_prefix(), error })?;
+            .map_err(|error| TaskError::Script { line: script.line_number(), error })?;
         let until = match (step, at) {
             (ScriptStep::Act(actions), _) => {
                 for action in actions {
-                    host.act(action).map_err(|error| TaskError::Action {
-                        location: script.error_prefix(),
-                        error,
-                    })?;
+                    host.act(action)
+                        .map_err(|error| TaskError::Action { line: script.line_number(), error })?;
                 }
                 continue;
             }

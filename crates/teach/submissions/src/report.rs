@@ -3,9 +3,13 @@
 
 use std::collections::BTreeMap;
 
-use frames::permission::PERMISSIONS;
+use frames::permission::{PERMISSIONS, VALID_NAMES};
 use i18n::{Arg, Lang, Locale, Message, key, message};
-use teach_types::submissions::{Report, Row, Status};
+use scenario::texts::{self, quote};
+use teach_types::{
+    link::LinkError,
+    submissions::{Report, Row, Status},
+};
 use types::{release::OtherRelease, time::VirtualTime};
 
 use crate::{
@@ -21,11 +25,11 @@ const MAX_QUOTED_CHARS: usize = 60;
 /// Loads the submission checker's built-in translations for `lang`.
 #[must_use]
 pub fn load_locale(lang: Lang) -> Locale {
-    let texts = match lang {
+    let own = match lang {
         Lang::En => include_str!("../../../../www/locales/submissions.en.ftl"),
         Lang::Zh => include_str!("../../../../www/locales/submissions.zh-CN.ftl"),
     };
-    Locale::parse(lang, texts)
+    Locale::parse(lang, own).with_source(texts::source(lang))
 }
 
 /// Builds the report row for a submission that has not been checked yet.
@@ -239,7 +243,7 @@ impl Unchecked {
 }
 
 impl TaskError {
-    /// Returns the localizable error message. Details of syntax errors are not translated.
+    /// The error as the form of the page shows it.
     #[must_use]
     pub fn message(&self) -> Message {
         match self {
@@ -250,7 +254,46 @@ impl TaskError {
             Self::NeedsFile(name) => {
                 message!("submissions-needs-file", file = name.as_str())
             }
-            other => message!("submissions-invalid", reason = other.to_string()),
+            other => message!("submissions-invalid", reason = other.reason()),
+        }
+    }
+
+    /// The error as a clause that can follow a colon.
+    #[must_use]
+    pub fn reason(&self) -> Message {
+        let failed_start = |line, problem| {
+            message!("submissions-task-start", reason = texts::at_line(line, problem))
+        };
+        match self {
+            Self::NoAssignment => message!("submissions-task-no-assignment"),
+            Self::NotAnAssignment => message!("submissions-task-not-an-assignment"),
+            Self::TwoStarts(file) => message!("submissions-task-two-starts", file = file.as_str()),
+            Self::NotText { file, error } => {
+                let reason = texts::not_text(*error);
+                message!("submissions-task-not-text", file = file.as_str(), reason)
+            }
+            Self::NoGoal => message!("submissions-task-no-goal"),
+            Self::Goal(error) => message!("submissions-task-goal", reason = error.message()),
+            Self::Allow(text) => {
+                message!("submissions-task-allow", text = quote(text), choices = VALID_NAMES)
+            }
+            Self::NeedsFile(file) => message!("submissions-task-needs-file", file = file.as_str()),
+            Self::Attribute { name, value } => {
+                message!("submissions-task-attribute", name = name.as_str(), text = quote(value))
+            }
+            Self::Lesson => message!("submissions-task-lesson"),
+            Self::RealDisks => message!("submissions-task-real-disks"),
+            Self::BugAfterReload => message!("submissions-task-reload"),
+            Self::Link(LinkError::Truncated) => message!("submissions-task-truncated"),
+            Self::Link(LinkError::Corrupt) => message!("submissions-task-corrupt"),
+            Self::Setting(error) => texts::setting_error(error),
+            Self::File(error) => error.message(),
+            Self::Recording(error) => {
+                message!("submissions-task-recording", reason = error.to_string())
+            }
+            Self::Replay(error) => message!("submissions-task-replay", reason = error.to_string()),
+            Self::Script { line, error } => failed_start(*line, error.message()),
+            Self::Action { line, error } => failed_start(*line, texts::action_error(error)),
         }
     }
 }

@@ -298,5 +298,5 @@ pub enum GoalResult {
     /// A condition that must always hold was violated. The reader has to start a new cluster.
     Missed,
     /// The goal could not be parsed. Contains the reason.
-    Unreadable(String),
+    Unreadable(Text),
 }

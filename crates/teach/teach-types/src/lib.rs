@@ -16,3 +16,4 @@ pub mod script;
 pub mod shared_figure;
 pub mod submissions;
 pub mod text_file;
+pub mod texts;

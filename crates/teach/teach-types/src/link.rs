@@ -42,13 +42,11 @@ const MAX_ESCAPES: usize = 4;
 const MAX_LINES: usize = MAX_LENGTH / 40;
 
 /// Why the run in a link cannot be read.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq)]
 pub enum LinkError {
     /// The end of the link is missing.
-    #[error("the link is truncated; copy all of it")]
     Truncated,
     /// Some characters of the link have changed.
-    #[error("the link is corrupt; copy it again")]
     Corrupt,
 }
 

@@ -4,11 +4,9 @@
 const WORKBOOK_SIGNATURES: [&[u8]; 2] = [b"PK\x03\x04", b"\xd0\xcf\x11\xe0"];
 
 /// Why a file has no text.
-#[derive(Debug, Clone, Copy, PartialEq, Eq, thiserror::Error)]
+#[derive(Debug, Clone, Copy, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub enum NotText {
-    #[error("it is an archive or an office document; provide the text file itself")]
     Workbook,
-    #[error("it is not UTF-8 text; save it as UTF-8")]
     Encoding,
 }
 

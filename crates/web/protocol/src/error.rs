@@ -2,7 +2,7 @@
 
 use serde::{Deserialize, Serialize};
 
-use crate::{ReplayError, script::ScriptStop};
+use crate::{ReplayError, lesson::Text, script::ScriptStop};
 
 /// Why a worker did not respond. Each variant has the browser's or the decoder's message.
 #[derive(Debug, Clone, PartialEq, Eq, thiserror::Error)]
@@ -25,8 +25,8 @@ pub enum ScriptFailure {
     #[error("scenarios need simulated disks; add disks=simulated to the URL")]
     NeedsSimulatedDisks,
     /// A line is invalid. The page does not link the parser, so it receives only the message.
-    #[error("{0}")]
-    Line(String),
+    #[error("{}", .0.en)]
+    Line(Text),
     /// A valid line has timed out, or was rejected by the cluster.
     #[error("{0}")]
     Stopped(Box<ScriptStop>),
@@ -36,6 +36,14 @@ pub enum ScriptFailure {
     /// The recording that the cluster continues could not be replayed.
     #[error("{0}")]
     Replay(ReplayError),
+}
+
+impl ScriptFailure {
+    /// A line that the lesson worker should have rejected. The conductor has no texts that say why.
+    #[must_use]
+    pub fn invalid_line(line: &str) -> Self {
+        Self::Line(Text::untranslated(&format!("invalid line {line:?}")))
+    }
 }
 
 /// Why the recording that a URL names could not be loaded.

@@ -24,7 +24,7 @@ pub use teach_types::{
     demo::BUG_DEMOS,
     figure, link,
     scenario::{self, BUILT_IN_SCENARIOS},
-    script, shared_figure, text_file,
+    script, shared_figure, text_file, texts,
 };
 use types::{
     disk::DiskImage,
@@ -381,6 +381,9 @@ pub enum ReplayError {
         /// The browser's error.
         reason: String,
     },
+    /// The submission checker cannot open the challenge, for this reason.
+    #[error("invalid challenge: {}", .0.key)]
+    Challenge(i18n::Message),
     /// The submission checker would not accept the run.
     #[error("the run does not match the challenge, which may have changed; start over")]
     OtherChallenge,

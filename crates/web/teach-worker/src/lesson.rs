@@ -1,10 +1,11 @@
 //! Plays a lesson, and parses scenario files for the page.
 
+use i18n::{Message, message};
 use protocol::{
-    lesson::{FromLesson, ToLesson},
+    lesson::{FileError, FromLesson, TextError, ToLesson},
     scenario::ScenarioScript,
 };
-use scenario::{LessonFile, ReadError};
+use scenario::{LessonFile, ReadError, texts};
 use types::codec::{self, DecodeError};
 
 use crate::{
@@ -45,7 +46,11 @@ pub(crate) fn run() {
 impl LessonWorker {
     /// Handles a message from the page, and returns the responses.
     pub fn respond(&mut self, message: ToLesson) -> Vec<FromLesson> {
-        self.handle(message).unwrap_or_else(|error| vec![FromLesson::Refused(error.to_string())])
+        match self.handle(message) {
+            Ok(responses) => responses,
+            Err(MessageError::File(error)) => vec![FromLesson::Refused(Box::new(describe(&error)))],
+            Err(error) => vec![FromLesson::failure(&error.to_string())],
+        }
     }
 
     fn handle(&mut self, message: ToLesson) -> Result<Vec<FromLesson>, MessageError> {
@@ -58,6 +63,10 @@ impl LessonWorker {
             ToLesson::Read { address, text } => {
                 let file = scenario::parse_hosted_file(address.as_deref(), text.as_deref())?;
                 vec![FromLesson::File(Box::new(file))]
+            }
+            ToLesson::Unusable(error) => {
+                let text = texts::translate(&describe_response(error));
+                vec![FromLesson::Refused(Box::new(text.into()))]
             }
             ToLesson::ReadBuiltIn(text) => {
                 let script = ScenarioScript::parse(&text).ok_or(MessageError::BuiltIn)?;
@@ -97,12 +106,32 @@ impl LessonWorker {
     }
 }
 
+fn describe(error: &ReadError) -> FileError {
+    let text = texts::translate(&error.message());
+    let ReadError::Invalid { line, problem, .. } = error else {
+        return text.into();
+    };
+    let line = Some(*line);
+    FileError { text, in_editor: texts::translate(&texts::at_line(line, problem.message())), line }
+}
+
+fn describe_response(error: TextError) -> Message {
+    match error {
+        TextError::Status { url, status } => {
+            message!("script-error-status", address = url, status = u64::from(status))
+        }
+        TextError::NotText { url, error } => {
+            message!("script-error-not-text", address = url, reason = texts::not_text(error))
+        }
+    }
+}
+
 fn to_responses(reactions: Vec<Reaction>) -> Vec<FromLesson> {
     reactions
         .into_iter()
         .map(|reaction| match reaction {
             Reaction::Show(view) => FromLesson::Show(view),
-            Reaction::Fail(reason) => FromLesson::Refused(reason),
+            Reaction::Fail(reason) => FromLesson::Refused(Box::new(reason.into())),
             Reaction::Send(message) => FromLesson::Conductor(codec::encode(&message)),
         })
         .collect()
@@ -122,6 +151,15 @@ mod tests {
         let responses = read_built_in("before = ['run 1 s']");
         let [FromLesson::BuiltIn(script)] = &responses[..] else { panic!("{responses:?}") };
         assert_eq!(script.lines, ["run 1 s"]);
+    }
+
+    #[test]
+    fn error_status_is_reported_in_both_languages() {
+        let error = TextError::Status { url: "a.toml".to_owned(), status: 404 };
+        let responses = LessonWorker::default().respond(ToLesson::Unusable(error));
+        let [FromLesson::Refused(error)] = &responses[..] else { panic!("{responses:?}") };
+        assert!(error.text.en.starts_with("a.toml could not be loaded: "), "{error:?}");
+        assert!(error.text.zh.contains("状态码 404"), "{error:?}");
     }
 
     #[test]

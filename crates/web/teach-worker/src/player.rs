@@ -7,11 +7,12 @@
 use std::collections::BTreeMap;
 
 use frames::{Frame, action::Action};
+use i18n::Arg;
 use protocol::{
     FromConductor, Run, ScriptFailure, ToConductor,
-    lesson::{Answer, LessonView, Press, Progress, StepState, Task},
+    lesson::{Answer, LessonView, Press, Progress, StepState, Task, Text},
 };
-use scenario::{LessonFile, LessonStep, ReadError, TaskScript};
+use scenario::{LessonFile, LessonStep, ReadError, TaskScript, texts};
 use types::{id::RegionId, sort::SharedSort};
 
 /// The region that scripts refer to. The reader may have selected another one.
@@ -25,7 +26,7 @@ pub enum Reaction {
     /// Send this message to the conductor.
     Send(Box<ToConductor>),
     /// A script line failed on a fresh cluster. The message includes the file name and line number.
-    Fail(String),
+    Fail(Text),
 }
 
 impl Reaction {
@@ -181,8 +182,12 @@ impl LessonPlayer {
             (Mode::Preparing(Then::Wait), None) => vec![self.enter(Mode::Waiting)],
             (Mode::Preparing(Then::PlayTask), None) => self.play_task(),
             (Mode::Preparing(_), Some(reason)) => {
-                let failure = Reaction::Fail(format!("{}, {reason}", self.file.name));
-                vec![self.enter(Mode::OffScript), failure]
+                let problem: Arg = match reason {
+                    ScriptFailure::Stopped(stop) => texts::stop(&stop).into(),
+                    other => other.to_string().into(),
+                };
+                let text = texts::translate(&texts::in_file(&self.file.name, problem));
+                vec![self.enter(Mode::OffScript), Reaction::Fail(text)]
             }
             (Mode::Playing, None) => {
                 self.tasks_done += 1;

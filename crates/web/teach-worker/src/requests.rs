@@ -5,36 +5,46 @@
 //! number of pending lines is limited.
 
 use frames::{Frame, action::Action};
+use i18n::message;
 use protocol::{
     FromConductor, RequestId, ScriptFailure,
     lesson::{FromLesson, GoalResult},
     script::ScriptStop,
 };
-use scenario::{Goal, Line, Script, ScriptStep, SyntaxError};
+use scenario::{Goal, Line, Script, ScriptStep, SyntaxError, texts::translate};
 use types::id::StoreId;
 
 /// Maximum number of pending lines.
 const MAX_PENDING_LINES: usize = 20;
 
 /// Why a line from the host page failed.
-#[derive(Debug, thiserror::Error)]
+#[derive(Debug)]
 enum LineError {
-    #[error(transparent)]
-    Syntax(#[from] SyntaxError),
-    #[error("{0}")]
+    Syntax(SyntaxError),
     Stopped(Box<ScriptStop>),
-    #[error("the cluster is not responding; wait for the ready event")]
     NoFrame,
-    #[error("the instruction has no target right now")]
     NoTarget,
-    #[error("too many lines are queued; wait for one of them to finish")]
     QueueFull,
-    #[error("there is no {0}")]
     UnknownStore(StoreId),
-    #[error("the cluster was reset")]
     ClusterReset,
-    #[error("the figure has ended; play it again, or go to an earlier time")]
     FigureEnded,
+}
+
+impl LineError {
+    fn into_failure(self) -> ScriptFailure {
+        ScriptFailure::Line(translate(&match self {
+            Self::Stopped(stop) => return ScriptFailure::Stopped(stop),
+            Self::Syntax(error) => error.message(),
+            Self::NoFrame => message!("script-error-no-frame"),
+            Self::NoTarget => message!("script-error-no-target-now"),
+            Self::QueueFull => message!("script-error-queue-full"),
+            Self::UnknownStore(store) => {
+                message!("script-error-no-store", store = store.to_string())
+            }
+            Self::ClusterReset => message!("script-error-cluster-reset"),
+            Self::FigureEnded => message!("script-error-figure-ended"),
+        }))
+    }
 }
 
 /// What the embed displays.
@@ -85,7 +95,7 @@ impl Requests {
     }
 
     fn start_line(&mut self, id: RequestId, text: String) -> Result<Vec<FromLesson>, LineError> {
-        let line = Line::try_from(text)?;
+        let line = Line::try_from(text).map_err(LineError::Syntax)?;
         let frame = self.frame.as_ref().ok_or(LineError::NoFrame)?;
         if let Line::Do(instruction) = &line {
             let actions = instruction.actions(frame);
@@ -114,7 +124,9 @@ impl Requests {
                 self.met_conditions.clear();
                 self.evaluate()
             }
-            Err(error) => vec![FromLesson::Goal(GoalResult::Unreadable(error.to_string()))],
+            Err(error) => {
+                vec![FromLesson::Goal(GoalResult::Unreadable(translate(&error.message())))]
+            }
         }
     }
 
@@ -180,8 +192,8 @@ impl Requests {
             self.is_goal_checked = true;
             if let Some(store) = find_unknown_store(&goal.stores(), frame) {
                 // Keep the goal, because the reader may still add the store.
-                let reason = format!("the goal names {store}, but there is no {store}");
-                responses.push(FromLesson::Goal(GoalResult::Unreadable(reason)));
+                let reason = message!("script-error-goal-store", store = store.to_string());
+                responses.push(FromLesson::Goal(GoalResult::Unreadable(translate(&reason))));
             }
         }
         if let Some(result) = goal.evaluate(frame) {
@@ -199,11 +211,7 @@ impl Requests {
 }
 
 fn line_response(id: RequestId, result: Result<Vec<Action>, LineError>) -> FromLesson {
-    let result = result.map_err(|error| match error {
-        LineError::Stopped(stop) => ScriptFailure::Stopped(stop),
-        error => ScriptFailure::Line(error.to_string()),
-    });
-    FromLesson::Line { id, result }
+    FromLesson::Line { id, result: result.map_err(LineError::into_failure) }
 }
 
 /// Returns the first of `stores` that is not in the cluster.
@@ -243,7 +251,7 @@ mod tests {
 
     fn expect_error_reason(answers: &[FromLesson]) -> &str {
         match answers {
-            [FromLesson::Line { result: Err(ScriptFailure::Line(reason)), .. }] => reason,
+            [FromLesson::Line { result: Err(ScriptFailure::Line(reason)), .. }] => &reason.en,
             other => panic!("{other:?}"),
         }
     }
@@ -324,7 +332,7 @@ mod tests {
             results.extend(deliver_frame(&mut run, &mut requests));
             assert!(
                 matches!(&results[..], [FromLesson::Goal(GoalResult::Unreadable(why))]
-                    if why.contains("S7")),
+                    if why.en.contains("S7") && why.zh.contains("没有 S7")),
                 "{goal}: {results:?}"
             );
         }

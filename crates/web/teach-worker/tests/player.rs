@@ -1,6 +1,7 @@
 //! Tests of invalid lessons. The `page` soak in `cli` plays valid ones through the page's model.
 
-use protocol::lesson::Progress;
+use protocol::lesson::{Progress, Text};
+use protocol::script::{ScriptStop, StopReason};
 use protocol::{ClusterName, DiskKind, FromConductor, ScriptFailure};
 use scenario::Scenario;
 use teach_worker::{LessonPlayer, Reaction};
@@ -16,9 +17,13 @@ fn failing_setup_is_reported_with_the_file_name() {
         resumed: false,
         disks: DiskKind::Simulated,
     });
-    let failure = ScriptFailure::Line("line 3: timed out".to_owned());
+    let reason = StopReason::Timeout { ms: 1, parts: Vec::new() };
+    let stop = ScriptStop { line: Some(3), text: "up(S1)".to_owned(), reason };
+    let failure = ScriptFailure::Stopped(Box::new(stop));
     let reactions = player.on_message(FromConductor::Scripted(Err(failure)));
-    assert_eq!(reactions.last(), Some(&Reaction::Fail("mine.toml, line 3: timed out".to_owned())));
+    let en = r#"mine.toml, line 3: timed out waiting for "up(S1)""#.to_owned();
+    let zh = r#"mine.toml，第 3 行：等待 "up(S1)" 超时"#.to_owned();
+    assert_eq!(reactions.last(), Some(&Reaction::Fail(Text { en, zh })));
 }
 
 #[test]

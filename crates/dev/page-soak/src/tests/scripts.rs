@@ -198,7 +198,9 @@ fn invalid_draft_is_reported_in_the_editor_and_survives_a_reload() {
     edit(&mut browser, "campaign S3", "Campaign S3");
     browser.send(ScriptMsg::Run);
     let view = editor(&browser);
-    assert!(view.error.is_some_and(|error| error.contains("lowercase")));
+    let error = view.error.expect("the draft is invalid");
+    assert!(error.en.starts_with("line 17: ") && error.en.contains("lowercase"), "{error:?}");
+    assert!(error.zh.starts_with("第 17 行：") && error.zh.contains("小写"), "{error:?}");
     assert_eq!((view.line, &*caption(&browser)), (Some(17), "S1 leads."));
     assert_eq!(browser.page.session.notices, []);
 

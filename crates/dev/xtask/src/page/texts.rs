@@ -7,11 +7,15 @@ use crate::exec;
 use crate::files::{Files, find_sources, read_text};
 use crate::style_checks::LOCALES;
 
+/// The files in `www/locales` that the page needs. A first visit does not download the others.
+const PAGE_LOCALES: [&str; 2] = ["shared", "submissions"];
+
 impl Files {
     /// Adds the texts of each language.
     pub(crate) fn add_texts(&mut self) -> Result<()> {
         let mut paths = find_sources(&exec::root().join("crates/web"), "ftl")?;
-        paths.extend(find_sources(&exec::root().join("www/locales"), "ftl")?);
+        let shared = |name| LOCALES.map(|tag| format!("www/locales/{name}.{tag}.ftl"));
+        paths.extend(PAGE_LOCALES.into_iter().flat_map(shared).map(|path| exec::root().join(path)));
         for tag in LOCALES {
             let suffix = format!("{tag}.ftl");
             let files = paths.iter().filter(|path| path.to_string_lossy().ends_with(&suffix));
@@ -32,10 +36,12 @@ mod tests {
         files.add_texts()?;
         for tag in LOCALES {
             let texts: String = serde_json::from_slice(files.bytes(&format!("texts.{tag}.json"))?)?;
+            assert!(!texts.contains("script-error-"), "only workers need these texts");
             for language in LOCALES {
                 for prefix in [
                     "crates/web/ui/src/",
                     "crates/web/app/src/features/stage/",
+                    "www/locales/shared.",
                     "www/locales/submissions.",
                 ] {
                     let file = read_text(&exec::root().join(format!("{prefix}{language}.ftl")))?;

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use frames::{Frame, StoreFrame};
+use i18n::key;
 use types::{
     data::Excerpt,
     id::{RegionId, StoreId},
@@ -47,7 +48,7 @@ impl ExpectedData {
         let mut pairs: BTreeSet<String> = words(text).map(str::to_owned).collect();
         let allows_more = pairs.remove(MORE);
         if !pairs.iter().all(|pair| pair.contains(':')) {
-            return Err(ParseError::Expected("pairs such as x:1 y:2, or none"));
+            return Err(ParseError::Expected(key!("script-error-expected-pairs")));
         }
         Ok(Self { region, stores: parse_stores(stores)?, pairs, allows_more })
     }

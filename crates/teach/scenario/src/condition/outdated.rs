@@ -1,6 +1,7 @@
 //! Predicates on who has an outdated region: one store's epoch, and the client's refusals.
 
 use frames::Frame;
+use i18n::key;
 use strum::VariantNames;
 use types::{
     id::{RegionId, StoreId},
@@ -67,10 +68,7 @@ pub(super) struct Refusal {
 impl Refusal {
     /// Parses the parts of `refused(S1|S2) = NotLeader`, both of which may be empty.
     pub(super) fn parse(stores: &str, rest: &str) -> Result<Self, ParseError> {
-        const EXPECTED: ParseError = ParseError::Expected(
-            "= and an error: NotLeader, EpochNotMatch, KeyNotInRegion, RegionNotFound, \
-             StaleCommand, ServerIsBusy, ValueTooLong or ReplicaNotReady",
-        );
+        const EXPECTED: ParseError = ParseError::Expected(key!("script-error-expected-refusal"));
         let stores = if stores.is_empty() { Vec::new() } else { parse_any_of(stores)? };
         if rest.is_empty() {
             return Ok(Self { stores, error: None });

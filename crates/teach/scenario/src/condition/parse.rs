@@ -1,5 +1,6 @@
 //! The syntax of conditions.
 
+use i18n::key;
 use types::verdict::Invariant;
 
 use super::{
@@ -21,8 +22,9 @@ pub(super) fn parse_condition(source: &str) -> Result<Condition, ParseError> {
     };
     let (hold_ms, text) = match text.strip_prefix("for ") {
         Some(rest) => {
-            let (time, text) =
-                rest.split_once(':').ok_or(ParseError::Expected("a colon after the duration"))?;
+            let (time, text) = rest
+                .split_once(':')
+                .ok_or(ParseError::Expected(key!("script-error-expected-colon")))?;
             (parse_duration_ms(time)?, text)
         }
         None => (0, text),
@@ -75,13 +77,15 @@ fn parse_predicate(text: &str) -> Result<Predicate, ParseError> {
     let end = text.find(|ch: char| ch.is_whitespace() || "(=<>".contains(ch)).unwrap_or(text.len());
     let (name, rest) = text.split_at(end);
     if name.is_empty() {
-        return Err(ParseError::Expected("an instruction or a condition"));
+        return Err(ParseError::Expected(key!("script-error-expected-line")));
     }
     if name.contains(|ch: char| ch.is_ascii_uppercase()) {
         return Err(ParseError::Uppercase(name.to_owned()));
     }
     let (inner, rest) = match rest.strip_prefix('(') {
-        Some(rest) => rest.split_once(')').ok_or(ParseError::Expected("a closing parenthesis"))?,
+        Some(rest) => rest
+            .split_once(')')
+            .ok_or(ParseError::Expected(key!("script-error-expected-parenthesis")))?,
         None => ("", rest),
     };
     let rest = rest.trim();
@@ -128,8 +132,9 @@ fn parse_comparison(name: &str, inner: &str, rest: &str) -> Result<Predicate, Pa
         "conf-ver" => Predicate::ConfVer(EpochOwner::parse(inner)?, right.bound()?),
         "refused" => Predicate::Refused(Refusal::parse(inner, rest)?),
         "disks" => {
-            let (index, term) =
-                inner.split_once('@').ok_or(ParseError::Expected("an entry such as 2@1"))?;
+            let (index, term) = inner
+                .split_once('@')
+                .ok_or(ParseError::Expected(key!("script-error-expected-entry")))?;
             Predicate::Disks {
                 index: parse_number(index)?,
                 term: parse_number(term)?,
@@ -180,7 +185,7 @@ impl RightSide<'_> {
     fn exact(&self) -> Result<&str, ParseError> {
         match self.split() {
             Ok((Comparison::Equal, value)) if !value.is_empty() => Ok(value),
-            _ => Err(ParseError::Expected("=, followed by a list or none")),
+            _ => Err(ParseError::Expected(key!("script-error-expected-list"))),
         }
     }
 

@@ -15,9 +15,10 @@ pub(super) type LineResult<T = ()> = Result<T, Failure>;
 #[derive(Debug, thiserror::Error)]
 pub(super) enum Failure {
     // Mistakes in the script.
-    #[error(transparent)]
+    // `Debug`, because `Display` would link Fluent into the replay worker: see `texts`.
+    #[error("{0:?}")]
     Parse(#[from] ParseError),
-    #[error(transparent)]
+    #[error("{0:?}")]
     Syntax(#[from] SyntaxError),
     #[error("unknown instruction {0:?}; see tests/course-tests.md")]
     UnknownInstruction(String),

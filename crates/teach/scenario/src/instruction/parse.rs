@@ -4,6 +4,7 @@ use frames::{
     action::{Action, MessageAction},
     workload::{WORKLOAD_PARAMETERS, Workload},
 };
+use i18n::key;
 use types::{
     id::{RegionId, StoreId},
     replica_read::Consistency,
@@ -45,8 +46,7 @@ pub(super) fn parse_verb(text: &str) -> Result<Option<Verb>, ParseError> {
             Verb::Snapshot { to: parse_store(to)?, via }
         }
         "move" => {
-            let (from, to) =
-                rest.split_once(" to ").ok_or(ParseError::Expected("move S1 to S4"))?;
+            let (from, to) = rest.split_once(" to ").ok_or(ParseError::Form("move S1 to S4"))?;
             Verb::Move { from: parse_store(from)?, to: parse_store(to)? }
         }
         "transfer" => {
@@ -56,7 +56,7 @@ pub(super) fn parse_verb(text: &str) -> Result<Option<Verb>, ParseError> {
         "partition" => Action::Partition { groups: parse_groups(rest)? }.into(),
         "heal" if rest.is_empty() => Action::Heal.into(),
         "follower-get" | "stale-get" if !rest.contains(" via ") => {
-            return Err(ParseError::Expected("via, followed by the replica's store"));
+            return Err(ParseError::Expected(key!("script-error-expected-replica")));
         }
         "put" | "append" | "get" | "delete" | "follower-get" | "stale-get" => {
             parse_submit(name, rest)?
@@ -65,7 +65,7 @@ pub(super) fn parse_verb(text: &str) -> Result<Option<Verb>, ParseError> {
         "set" => parse_set(rest)?.into(),
         "inject" => {
             let (bug, stores) =
-                rest.split_once(" into ").ok_or(ParseError::Expected("inject BUG into S1"))?;
+                rest.split_once(" into ").ok_or(ParseError::Form("inject BUG into S1"))?;
             for_each_store(stores, |store| Action::Rule {
                 store,
                 name: Some(bug.trim().to_owned()),
@@ -116,7 +116,7 @@ fn parse_messages(action: MessageAction, link: &str) -> Result<Verb, ParseError>
 /// Parses `m via S1`, `m`, or an empty string.
 fn parse_split(text: &str) -> Result<Verb, ParseError> {
     if text.starts_with("via ") {
-        return Err(ParseError::Expected("a key before via"));
+        return Err(ParseError::Expected(key!("script-error-expected-split-key")));
     }
     let (key, via) = split_via(text)?;
     let Some(store) = via else {
@@ -129,7 +129,7 @@ fn parse_split(text: &str) -> Result<Verb, ParseError> {
 /// Parses `S4 via S1`, which follows the `keyword` `add` or `remove`.
 fn parse_peer_change(keyword: &str, text: &str) -> Result<Verb, ParseError> {
     let (store, via) = split_via(text)?;
-    let via = via.ok_or(ParseError::Expected("via, followed by the leader's store"))?;
+    let via = via.ok_or(ParseError::Expected(key!("script-error-expected-leader")))?;
     let store = parse_store(store)?;
     Ok(if keyword == "add" {
         Verb::AddPeer { store, via }
@@ -156,10 +156,10 @@ fn parse_submit(name: &str, text: &str) -> Result<Verb, ParseError> {
     let (key, value) = match text.split_once('=') {
         Some((key, value)) if has_value => (key.trim(), value.trim().to_owned()),
         None if !has_value => (text.trim(), String::new()),
-        _ => return Err(ParseError::Expected("put KEY = VALUE or get KEY")),
+        _ => return Err(ParseError::Expected(key!("script-error-expected-command"))),
     };
     if key.is_empty() {
-        return Err(ParseError::Expected("a key after the command"));
+        return Err(ParseError::Expected(key!("script-error-expected-key")));
     }
     let key = key.to_owned();
     let command = match name {
@@ -175,7 +175,7 @@ fn parse_submit(name: &str, text: &str) -> Result<Verb, ParseError> {
 
 /// Parses `color = red -> blue via S1`.
 fn parse_compare_and_set(text: &str) -> Result<Verb, ParseError> {
-    const EXPECTED: ParseError = ParseError::Expected("compare-and-set KEY = OLD -> NEW");
+    const EXPECTED: ParseError = ParseError::Form("compare-and-set KEY = OLD -> NEW");
     let (text, via) = split_via(text)?;
     let (key, values) = text.split_once('=').ok_or(EXPECTED)?;
     let (expected, new) = values.split_once("->").ok_or(EXPECTED)?;
@@ -189,7 +189,7 @@ fn parse_compare_and_set(text: &str) -> Result<Verb, ParseError> {
 
 /// Parses `R1 to S3 S4 S5 via S1`.
 fn parse_joint_change(text: &str) -> Result<Verb, ParseError> {
-    let (id, voters) = text.split_once(" to ").ok_or(ParseError::Expected("change R1 to S3 S4"))?;
+    let (id, voters) = text.split_once(" to ").ok_or(ParseError::Form("change R1 to S3 S4"))?;
     let (voters, via) = split_via(voters)?;
     let region = parse_region(id)?;
     Ok(Verb::ChangeVoters { region, voters: parse_stores(voters)?, via })
@@ -218,7 +218,7 @@ fn comma_separated(text: &str) -> impl Iterator<Item = &str> {
 
 /// Splits `NAME = VALUE`.
 fn split_assignment(text: &str) -> Result<(&str, &str), ParseError> {
-    let (name, value) = text.split_once('=').ok_or(ParseError::Expected("NAME = VALUE"))?;
+    let (name, value) = text.split_once('=').ok_or(ParseError::Form("NAME = VALUE"))?;
     Ok((name.trim(), value))
 }
 
@@ -256,7 +256,7 @@ fn parse_merge(text: &str) -> Result<Action, ParseError> {
     let (regions, via) = text.split_once(" via ").unwrap_or((text, "scheduler"));
     let (region, target) = regions
         .split_once(" into ")
-        .ok_or(ParseError::Expected("two regions, as in R1 into R2"))?;
+        .ok_or(ParseError::Expected(key!("script-error-expected-regions")))?;
     let region = parse_region(region)?;
     let target = parse_region(target)?;
     Ok(match parse_store(via)? {

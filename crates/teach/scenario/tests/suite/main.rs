@@ -8,6 +8,7 @@ mod authoring;
 mod bugs;
 mod bugs_without_demo;
 mod course;
+mod errors;
 mod files;
 mod inside;
 mod instructions;

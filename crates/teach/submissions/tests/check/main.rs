@@ -481,8 +481,11 @@ fn invalid_challenge_reports_cause() {
         (task_from_file("\0#", "connected"), "not UTF-8"),
         (task_from_file("before = ['restart S1']", "connected"), "failed to start"),
     ] {
-        let error = PreparedChallenge::open(&task).expect_err(expected).to_string();
-        assert!(error.contains(expected), "{error}");
+        let error = PreparedChallenge::open(&task).expect_err(expected);
+        assert!(error.to_string().contains(expected), "{error}");
+        let chinese = report::load_locale(Lang::Zh).translate(&error.reason());
+        let is_english = |word: &str| ["is", "not", "the", "to", "line"].contains(&word);
+        assert!(!chinese.is_ascii() && !chinese.split(' ').any(is_english), "{chinese}");
     }
 }
 

@@ -38,6 +38,12 @@ pub fn describe_page_notice(notice: &PageNotice) -> Vec<Message> {
         | PageNotice::NoMoment(ReplayError::OtherRelease(release)) => {
             return vec![message!("notice-other-release"), describe_other_release(*release)];
         }
+        PageNotice::NoRecording(ReplayError::Challenge(reason)) => {
+            message!("notice-no-recording", reason = reason.clone())
+        }
+        PageNotice::NoMoment(ReplayError::Challenge(reason)) => {
+            message!("notice-no-moment", reason = reason.clone())
+        }
         PageNotice::NoRecording(error) => {
             with_reason(key!("notice-no-recording"), &error.to_string())
         }
@@ -49,8 +55,8 @@ pub fn describe_page_notice(notice: &PageNotice) -> Vec<Message> {
             with_reason(key!("notice-unsaved"), reason)
         }
         PageNotice::NoMoment(error) => with_reason(key!("notice-no-moment"), &error.to_string()),
-        PageNotice::Host(reason) => with_reason(key!("notice-host"), reason),
-        PageNotice::File(reason) => with_reason(key!("notice-file"), reason),
+        PageNotice::Host(reason) => message!("notice-host", reason),
+        PageNotice::File(reason) => message!("notice-file", reason),
         PageNotice::PasteTooLarge { max_mb } => {
             message!("notice-paste-too-large", limit = max_mb.to_string())
         }

@@ -1,7 +1,11 @@
 //! Opens the runs and files that the URL names, or that the user has chosen, on top of the cluster.
 //! The lesson worker parses custom scenario files.
 
-use protocol::{OtherRun, lesson::ToLesson, scenario::ScenarioFile};
+use protocol::{
+    OtherRun,
+    lesson::{FileError, ToLesson},
+    scenario::ScenarioFile,
+};
 
 use crate::{
     Effect, Model, Msg,
@@ -52,7 +56,7 @@ impl Model {
     }
 
     /// Handles the file that the page is waiting for, or the reason why it is invalid.
-    pub(super) fn on_file_read(&mut self, result: Result<ScenarioFile, String>) {
+    pub(super) fn on_file_read(&mut self, result: Result<ScenarioFile, Box<FileError>>) {
         let session = &mut self.page.session;
         session.queries.discard(&Purpose::File);
         let is_origin = session.opening == Opening::Fetching && session.phase == Phase::Opening;

@@ -100,17 +100,17 @@ fn input_is_ignored_while_challenge_is_resetting() {
 #[test]
 fn goal_is_dropped_if_file_is_rejected_or_script_fails() {
     let mut rejected = embed_page("goal=connected");
-    let opened = receive_from_lesson(&mut rejected, FromLesson::Refused("line 3".to_owned()));
+    let opened = receive_from_lesson(&mut rejected, FromLesson::failure("line 3"));
     assert!(matches!(opened[..], [Effect::Send(_)]), "{opened:?}");
     let mut failed = embed_page("");
     receive_from_lesson(&mut failed, FromLesson::File(Box::new(challenge_file())));
     receive_opened(&mut failed);
-    let failure = ScriptFailure::Line("line 7: no".to_owned());
+    let failure = ScriptFailure::Line(Text::untranslated("line 7: no"));
     receive(&mut failed, FromConductor::Scripted(Err(failure)));
     for (model, reason) in [(rejected, "line 3"), (failed, "a b.toml, line 7: no")] {
         assert_eq!(model.session.goal, None);
         let notice = model.session.notices.last().map(|notice| &notice.what);
-        assert_eq!(notice, Some(&PageNotice::File(reason.to_owned())));
+        assert_eq!(notice, Some(&PageNotice::File(Text::untranslated(reason))));
     }
 }
 

@@ -49,7 +49,7 @@ impl Model {
             FromLesson::File(_) | FromLesson::BuiltIn(_) => {}
             FromLesson::Refused(reason) if expects_file => self.on_file_read(Err(reason)),
             FromLesson::Refused(reason) => {
-                self.request(LessonMsg::Failed(reason));
+                self.request(LessonMsg::Failed(reason.text));
                 self.request(CourseMsg::Interrupted);
             }
             // The runtime has already forwarded this to the conductor.

@@ -5,7 +5,7 @@ use frames::{
     Frame,
     action::{ActionError, AdminOperation},
 };
-use protocol::Notice;
+use protocol::{Notice, lesson::Text};
 use types::{
     admin::AdminId,
     id::StoreId,
@@ -46,13 +46,13 @@ pub enum PageNotice {
     /// A part of the URL is invalid, and was ignored.
     Value(SetupError),
     /// A request from the host page was rejected for this reason.
-    Host(String),
+    Host(Text),
     /// A valid command of the host page has failed, such as a condition that timed out.
     Stopped(Box<protocol::script::ScriptStop>),
     /// The script is too large to fit in a share link.
     ScriptTooLong,
     /// A custom file is unusable for this reason.
-    File(String),
+    File(Text),
     /// A file was not read because of its size.
     FileTooLarge { max_mb: u32 },
     /// Pasted text exceeds this size, in megabytes.

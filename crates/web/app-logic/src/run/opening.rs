@@ -20,6 +20,7 @@ use std::rc::Rc;
 use frames::action::Action;
 use protocol::{
     FetchError, OtherRun, ReplayError, Run, ScriptFailure, ToConductor, UNSAVED_COPY,
+    lesson::Text,
     lesson::{LessonView, StepState},
     scenario::{ScenarioFile, ScenarioScript},
     shared_figure::LinkPayload,
@@ -430,7 +431,7 @@ pub(crate) fn on_script_finished(session: &mut Session, result: Result<(), Scrip
             // The goal depends on the rest of the script.
             session.goal = None;
             let name = session.file.as_ref().map_or("scenario", |file| &file.name);
-            session.notify(PageNotice::File(format!("{name}, {error}")));
+            session.notify(PageNotice::File(Text::untranslated(&format!("{name}, {error}"))));
         }
     }
     if !session.opening.is_ready() {

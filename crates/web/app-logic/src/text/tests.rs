@@ -14,9 +14,11 @@ use crate::text::injected_bugs;
 static EN: LazyLock<String> = LazyLock::new(|| read_texts(Lang::En));
 static ZH: LazyLock<String> = LazyLock::new(|| read_texts(Lang::Zh));
 
-/// The Fluent files of all features.
+/// The Fluent files of all features, and the one that they share with workers.
 fn read_texts(lang: Lang) -> String {
-    read_files(&format!("../*/src/**/{}.ftl", lang.tag()))
+    let tag = lang.tag();
+    read_files(&format!("../*/src/**/{tag}.ftl"))
+        + &read_files(&format!("../../../www/locales/shared.{tag}.ftl"))
 }
 
 pub(super) fn read_files(pattern: &str) -> String {
@@ -81,13 +83,13 @@ fn both_languages_have_same_keys() {
 fn both_languages_use_same_variables() {
     // Chinese has no plurals, so it can do without a variable that only selects one.
     let omitted = &message_variables(&EN, false) - &message_variables(&ZH, true);
-    assert_eq!(omitted, BTreeSet::new());
+    assert_eq!(omitted, [("by-language", "en")].into());
     let unknown = &message_variables(&ZH, true) - &message_variables(&EN, true);
-    assert_eq!(unknown, BTreeSet::new());
+    assert_eq!(unknown, [("by-language", "zh")].into());
 }
 
 /// The source directories that reference locale keys.
-const SOURCE_DIRS: [&str; 3] = ["src", "../app/src", "../ui/src"];
+const SOURCE_DIRS: [&str; 4] = ["src", "../app/src", "../ui/src", "../../teach/teach-types/src"];
 
 /// The locale keys of all terms that need an explanation: fields, columns, roles, messages and
 /// settings.

@@ -4,6 +4,7 @@ use app_logic::{Msg, features::playback::PlayerMsg, run::notices::PageNotice};
 use js_sys::{Promise, Uint8Array};
 use protocol::{
     OtherRun,
+    lesson::TextError,
     scenario::MAX_FILE_BYTES,
     text_file::{self, NotText},
 };
@@ -46,17 +47,6 @@ async fn fetch(url: &str, limit: usize) -> Result<Fetched, JsValue> {
 enum Fetched {
     File(Blob),
     Refused(TextError),
-}
-
-/// Why a response has no text.
-#[derive(Debug, thiserror::Error)]
-pub enum TextError {
-    #[error(
-        "{url} could not be loaded: the server responded with status {status}. Check the path."
-    )]
-    Status { url: String, status: u16 },
-    #[error("{url} could not be loaded: {error}.")]
-    NotText { url: String, error: NotText },
 }
 
 /// Fetches a text file. Returns `None` if there is no response that the page may read.

@@ -18,7 +18,7 @@ use crate::platform::files;
 
 /// Routes a message of the lesson worker.
 pub(super) fn to_input(message: Result<FromLesson, WorkerError>) -> Input {
-    match message.unwrap_or_else(|error| FromLesson::Refused(error.to_string())) {
+    match message.unwrap_or_else(|error| FromLesson::failure(&error.to_string())) {
         FromLesson::Conductor(bytes) => Input::ToLessonConductor(bytes),
         message => Input::Event(Event::Lesson(message)),
     }
@@ -89,7 +89,7 @@ impl Runtime {
             }
             match files::try_fetch_text(&url).await {
                 Ok(text) => Input::ToLesson(ToLesson::Read { address: Some(url), text }),
-                Err(error) => Input::Event(Event::Lesson(FromLesson::Refused(error.to_string()))),
+                Err(error) => Input::ToLesson(ToLesson::Unusable(error)),
             }
         });
     }

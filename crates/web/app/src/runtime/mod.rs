@@ -154,7 +154,7 @@ impl Runtime {
                 _ => {}
             },
             Event::Finder(_) => self.finder.on_response(),
-            Event::Lesson(FromLesson::Refused(reason)) => browser::warn(reason),
+            Event::Lesson(FromLesson::Refused(error)) => browser::warn(&error.text.en),
             Event::PageHide => self.parked = None,
             _ => {}
         }

@@ -1,7 +1,7 @@
 //! Runs scenario scripts on a simulated cluster.
 
 use frames::action::Action;
-use protocol::{FromConductor, Run, ScriptFailure};
+use protocol::{FromConductor, Run, ScriptFailure, lesson::Text};
 use scenario::{Script, ScriptStep};
 use types::time::VirtualTime;
 
@@ -55,7 +55,7 @@ impl Live {
                 self.scripts.after = Some(after.with_line_numbers(after_numbers));
             }
             (Err(error), _) | (_, Err(error)) => {
-                self.end_script(Err(ScriptFailure::Line(error.to_string())));
+                self.end_script(Err(ScriptFailure::invalid_line(&error.line)));
             }
         }
     }
@@ -68,7 +68,7 @@ impl Live {
                 self.scripts.before = Some(script);
                 self.apply_run_command(Run::Play);
             }
-            Err(error) => self.end_script(Err(ScriptFailure::Line(error.to_string()))),
+            Err(error) => self.end_script(Err(ScriptFailure::invalid_line(&error.line))),
         }
     }
 
@@ -135,7 +135,7 @@ impl Live {
                 let script = self.scripts.before.as_ref().or(self.scripts.after.as_ref());
                 let failure = match script {
                     Some(script) => ScriptFailure::Stopped(script.explain_rejection(error).into()),
-                    None => ScriptFailure::Line(error.to_string()),
+                    None => ScriptFailure::Line(Text::untranslated(&error.to_string())),
                 };
                 self.end_script(Err(failure));
                 break;

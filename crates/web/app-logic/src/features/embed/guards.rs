@@ -47,7 +47,7 @@ fn request(model: &mut Model, line: &str) -> Vec<Effect> {
 }
 
 fn rejection(reason: &str) -> [Effect; 1] {
-    [Effect::RejectHostRequest(7, PageNotice::Host(reason.to_owned()))]
+    [Effect::RejectHostRequest(7, PageNotice::Host(protocol::lesson::Text::untranslated(reason)))]
 }
 
 fn count_events(effects: &[Effect], name: &str) -> usize {

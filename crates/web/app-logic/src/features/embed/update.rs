@@ -4,7 +4,10 @@ use frames::{
     Frame,
     action::{Action, ActionError},
 };
-use protocol::{Goal, ReplayError, ReplayJob, RequestId, Run, ScriptFailure, lesson::ToLesson};
+use protocol::{
+    Goal, ReplayError, ReplayJob, RequestId, Run, ScriptFailure,
+    lesson::{Text, ToLesson},
+};
 use serde_json::{Value, json};
 
 use crate::{
@@ -72,6 +75,7 @@ impl Host {
                         requests.push(Request::Notify(PageNotice::Stopped(stop.clone())));
                         requests.push(Effect::RejectHostRequest(id, PageNotice::Stopped(stop)));
                     }
+                    Err(ScriptFailure::Line(reason)) => reject_with(id, reason, requests),
                     Err(error) => reject(id, &error.to_string(), requests),
                 }
             }
@@ -145,11 +149,13 @@ impl Host {
                 reject(id, &reason.to_string(), requests);
             }
             (Ok(()), Err(Rejection { id: None, reason })) => {
-                requests.push(Request::Notify(PageNotice::Host(reason.to_string())));
+                requests.push(Request::Notify(PageNotice::Host(Text::untranslated(
+                    &reason.to_string(),
+                ))));
             }
             (Err(is_first), request) => {
                 if is_first {
-                    requests.push(Request::Notify(PageNotice::Host(TOO_MANY.to_owned())));
+                    requests.push(Request::Notify(PageNotice::Host(Text::untranslated(TOO_MANY))));
                 }
                 if let Some(id) =
                     request.map_or_else(|rejection| rejection.id, |request| Some(request.id))
@@ -274,7 +280,11 @@ fn success(id: RequestId) -> Effect {
 }
 
 fn reject(id: RequestId, reason: &str, requests: &mut Requests) {
-    let notice = PageNotice::Host(reason.to_owned());
+    reject_with(id, Text::untranslated(reason), requests);
+}
+
+fn reject_with(id: RequestId, reason: Text, requests: &mut Requests) {
+    let notice = PageNotice::Host(reason);
     requests.push(Request::Notify(notice.clone()));
     requests.push(Effect::RejectHostRequest(id, notice));
 }

@@ -9,7 +9,7 @@ pub(crate) mod update;
 
 use std::rc::Rc;
 
-use protocol::lesson::{Entry, Index, LessonView, Passage, Progress, StepState};
+use protocol::lesson::{Entry, Index, LessonView, Passage, Progress, StepState, Text};
 use types::sorted::SortedMap;
 
 use crate::{
@@ -37,7 +37,7 @@ pub struct Lessons {
     /// What replaces `open` once the picture has caught up with the lesson's script.
     pub(crate) upcoming: Option<Box<LessonView>>,
     /// The error from loading the index or the lesson, if any.
-    pub failure: Option<String>,
+    pub failure: Option<Text>,
     /// Whether the toolbar is shown. A lesson does not need it before its last step.
     pub shows_controls: bool,
     /// How far the reader has got in the open lesson.
@@ -105,7 +105,7 @@ pub fn is_preparing_step(page: &Page) -> bool {
 /// Lesson fixtures and tests.
 #[cfg(test)]
 pub(crate) mod tests {
-    use protocol::lesson::{Chapter, Lesson, Path, Text};
+    use protocol::lesson::{Chapter, Lesson, Path};
 
     use super::*;
     use crate::{Model, commands::tests::open_page, fixtures::frame, run::Origin};

@@ -3,7 +3,7 @@
 
 use std::rc::Rc;
 
-use protocol::lesson::{Index, LessonView, Passage, Press, Progress, StepState, ToLesson};
+use protocol::lesson::{Index, LessonView, Passage, Press, Progress, StepState, Text, ToLesson};
 
 use crate::{
     Effect,
@@ -38,7 +38,7 @@ pub enum LessonMsg {
     /// The worker has sent what the panel shows.
     Show(Rc<LessonView>),
     /// The worker could not read a file, for this reason.
-    Failed(String),
+    Failed(Text),
     /// Another lesson, or none, has been opened.
     Reset,
 }

@@ -7,6 +7,7 @@ mod compose;
 mod view;
 
 use protocol::{
+    lesson::FileError,
     scenario::ScenarioFile,
     script::{ScriptSource, ScriptStop},
 };
@@ -39,7 +40,7 @@ pub struct Editor {
     /// The user's script that is valid, but not displayed yet.
     opening: Option<Opening>,
     /// Why the text in the editor cannot be run.
-    error: Option<String>,
+    error: Option<Box<FileError>>,
     had_stop: bool,
     /// Whether the page shows the figure as panels for printing.
     pub shows_panels: bool,
@@ -84,7 +85,7 @@ pub enum ScriptMsg {
         text: String,
     },
     /// A file is invalid for this reason.
-    Refused(String),
+    Refused(Box<FileError>),
     /// Follows the displayed run.
     Sync,
 }
@@ -132,7 +133,7 @@ impl Editor {
             }
             (ScriptMsg::Refused(reason), _) => match self.request.take() {
                 Some(Requested::Edit(_)) => self.error = Some(reason),
-                _ => requests.push(Request::Notify(PageNotice::File(reason))),
+                _ => requests.push(Request::Notify(PageNotice::File(reason.text))),
             },
             // The message is about a script that is no longer displayed.
             _ => {}

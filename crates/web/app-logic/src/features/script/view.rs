@@ -1,7 +1,10 @@
 //! What the editor shows, and the texts about a line that has failed.
 
 use i18n::message;
-use protocol::script::{ConditionPart, ScriptStop, StopReason};
+use protocol::{
+    lesson::Text,
+    script::{ConditionPart, ScriptStop, StopReason},
+};
 
 use super::{Draft, editable, is_printable, stop};
 use crate::{
@@ -18,7 +21,7 @@ pub struct EditorView {
     /// Whether `text` differs from the script of the displayed run.
     pub is_edited: bool,
     /// Why `text` could not be run.
-    pub error: Option<String>,
+    pub error: Option<Text>,
     /// The 1-based line of `text` that is invalid or has failed.
     pub line: Option<u32>,
     pub is_printable: bool,
@@ -37,19 +40,15 @@ impl EditorView {
     pub fn new(page: &Page) -> Option<Self> {
         let draft = Draft::of(editable(&page.session)?, &page.memory)?;
         let is_edited = draft.text != draft.ran;
-        // The editor does not show which file it is.
-        let error =
-            page.script.error.as_deref().map(|error| error.trim_start_matches("the file, "));
+        let error = page.script.error.as_ref();
         let line = match error {
-            Some(error) => {
-                error.strip_prefix("line ").and_then(|rest| rest.split(':').next()?.parse().ok())
-            }
+            Some(error) => error.line,
             None => stop(&page.session).and_then(|stop| find_line(stop, &draft.ran)),
         };
         Some(Self {
             text: draft.text,
             is_edited,
-            error: error.map(str::to_owned),
+            error: error.map(|error| error.in_editor.clone()),
             line,
             is_printable: is_printable(&page.session),
         })

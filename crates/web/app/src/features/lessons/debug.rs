@@ -3,7 +3,7 @@
 use app_logic::{
     Msg, commands,
     features::{bugs::open_demo, lessons::course::CourseMsg},
-    text::injected_bugs,
+    text::{injected_bugs, localize},
 };
 use i18n::key;
 use ui::Dialog;
@@ -55,7 +55,7 @@ fn CourseTests() -> Html {
                 </Section>
             }
             if let Some(reason) = failure.as_ref().as_ref().filter(|_| tests.is_empty()) {
-                <p class="lesson__error" role="alert">{ reason }</p>
+                <p class="lesson__error" role="alert">{ localize(&t, reason) }</p>
             }
         </details>
     }

@@ -51,7 +51,7 @@ pub(super) fn Learn() -> Html {
         (_, Some(index), _) => html! { <Lessons index={index.clone()} /> },
         (_, None, Some(reason)) => html! {
             <p class="lesson__error" role="alert">
-                { t.t(message!("lesson-failed", reason = reason.clone())) }
+                { t.t(message!("lesson-failed", reason)) }
             </p>
         },
         (_, None, None) => html! { <p class="muted">{ t.t(key!("lesson-loading")) }</p> },

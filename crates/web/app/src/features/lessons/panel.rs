@@ -37,7 +37,7 @@ pub fn LessonPanel() -> Html {
                 <Header />
                 <p class="lesson__body lesson__error" translate="no" role="alert"
                     data-testid="lesson-failure">
-                    { t.t(message!("lesson-failed", reason = reason.clone())) }
+                    { t.t(message!("lesson-failed", reason)) }
                 </p>
             } else if let Some(view) = &*lesson {
                 <Header>

@@ -20,7 +20,6 @@ operation-membership-hint = Add or remove a member
 operation-split-hint = Split the keys into two Raft groups
 
 scheduler-title = Scheduler
-scheduler-name = the scheduler
 scheduler-cut = isolated
 scheduler-balances = balancing
 

@@ -20,7 +20,6 @@ operation-membership-hint = 添加或移除成员
 operation-split-hint = 把键分给两个 Raft 组
 
 scheduler-title = 调度器
-scheduler-name = 调度器
 scheduler-cut = 已隔离
 scheduler-balances = 均衡中
 

@@ -1,6 +1,9 @@
-use app_logic::features::{
-    script::{EditorView, ScriptMsg},
-    share::ShareMsg,
+use app_logic::{
+    features::{
+        script::{EditorView, ScriptMsg},
+        share::ShareMsg,
+    },
+    text::localize,
 };
 use i18n::key;
 use ui::{Button, Variant, field_value};
@@ -39,7 +42,7 @@ pub fn ScriptTab() -> Html {
                 autocomplete="off" value={view.text.clone()} {oninput} {onkeydown} />
             if let Some(error) = &view.error {
                 <p class="script-problem" role="alert" tabindex="0" data-testid="script-error">
-                    { error }
+                    { localize(&t, error) }
                 </p>
             } else {
                 <ScriptStop />

@@ -111,12 +111,6 @@ shortcuts-title = Shortcuts
 
 docs-link = Documentation
 
-setting-error-unknown = Unknown setting “{ $setting }”.
-setting-error-not-a-number = { $setting }: “{ $text }” is not a whole number.
-setting-error-no-such-choice = { $setting }: “{ $text }” is not one of { $choices }.
-setting-error-out-of-range = { $setting }: { $value } is not between { $min } and { $max }.
-setting-error-order = { $smaller } is too large relative to { $larger }.
-
 open-newer = A newer version of the playground saved it. Reload to update, or open it in that version.
 open-older = An older version of the playground saved it, and only that version can open it.
 open-corrupt = The saved data cannot be read: { $reason }

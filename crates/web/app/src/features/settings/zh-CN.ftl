@@ -111,12 +111,6 @@ shortcuts-title = 快捷键
 
 docs-link = 文档（英文）
 
-setting-error-unknown = 没有设置项“{ $setting }”。
-setting-error-not-a-number = { $setting }：“{ $text }”不是整数。
-setting-error-no-such-choice = { $setting }：“{ $text }”不在 { $choices } 之中。
-setting-error-out-of-range = { $setting }：{ $value } 不在 { $min } 到 { $max } 之间。
-setting-error-order = 与 { $larger } 相比，{ $smaller } 太大。
-
 open-newer = 它由较新版本的 Playground 保存。请重新加载以更新，或用该版本打开。
 open-older = 它由较旧版本的 Playground 保存，只有该版本才能打开。
 open-corrupt = 保存的数据无法读取：{ $reason }

@@ -13,7 +13,7 @@ use super::{no_position_error, prepare_error, seek, unreadable};
 
 pub(super) fn judge(playback: &Playback, task: &Task) -> Result<Judgment, ReplayError> {
     let segment = last_segment(&playback.encode_recording())?;
-    let challenge = PreparedChallenge::open(task).map_err(prepare_error)?;
+    let challenge = open(task)?;
     let played =
         challenge.check_run(&segment, &|| false).map_err(|_| ReplayError::OtherChallenge)?;
     Ok(played.into())
@@ -24,7 +24,7 @@ pub(super) fn replay_without_bug(
     task: &Task,
 ) -> Result<CorrectReplay, ReplayError> {
     let segment = last_segment(recording)?;
-    let challenge = PreparedChallenge::open(task).map_err(prepare_error)?;
+    let challenge = open(task)?;
     challenge.moves(&segment, segment.end.now).replay_without_bug().map_err(prepare_error)
 }
 
@@ -42,6 +42,10 @@ pub(super) fn undo(playback: &Playback) -> Result<Recording, ReplayError> {
     let mut shorter = Playback::new(Recording { segments: vec![segment] }, RULE_REGISTRIES);
     seek(&mut shorter, Goal::End)?;
     shorter.recording_up_to_position().ok_or_else(no_position_error)
+}
+
+fn open(task: &Task) -> Result<PreparedChallenge, ReplayError> {
+    PreparedChallenge::open(task).map_err(|error| ReplayError::Challenge(error.reason()))
 }
 
 fn last_segment(recording: &[u8]) -> Result<Segment, ReplayError> {

@@ -126,7 +126,8 @@ fn record_run(
             return Ok(replay.recording);
         }
     };
-    let scenario = Scenario::read("the file", text).map_err(prepare_error)?;
+    // The lesson worker has validated the text. See `scenario::texts` for why this has no message.
+    let scenario = Scenario::read("the file", text).map_err(|_| prepare_error("invalid script"))?;
     found.overview.script = Some(source::describe(text));
     let run = scenario::run_until_failure(&scenario, RULE_REGISTRIES, on_progress);
     Ok(found.take_stages(run.map_err(prepare_error)?))
