@@ -33,6 +33,7 @@ pub fn describe_page_notice(notice: &PageNotice) -> Vec<Message> {
         PageNotice::Crashed(store, moment) => store_message(crash_notice_key(*moment), *store),
         PageNotice::Stopped(stop) => return super::script::describe_stop(stop),
         PageNotice::ScriptTooLong => message!("share-script-too-long"),
+        PageNotice::ScriptCanceled => message!("notice-script-canceled"),
         PageNotice::TooLong => message!("notice-too-long"),
         PageNotice::NoRecording(ReplayError::OtherRelease(release))
         | PageNotice::NoMoment(ReplayError::OtherRelease(release)) => {

@@ -51,6 +51,8 @@ pub enum PageNotice {
     Stopped(Box<protocol::script::ScriptStop>),
     /// The script is too large to fit in a share link.
     ScriptTooLong,
+    /// The user has stopped a script that was fast-forwarding.
+    ScriptCanceled,
     /// A custom file is unusable for this reason.
     File(Text),
     /// A file was not read because of its size.

@@ -427,6 +427,10 @@ pub(crate) fn on_script_finished(session: &mut Session, result: Result<(), Scrip
             session.stop = Some(*stop);
             session.run(Run::Pause);
         }
+        (_, Err(ScriptFailure::Canceled)) => {
+            session.goal = None;
+            session.notify(PageNotice::ScriptCanceled);
+        }
         (_, Err(error)) => {
             // The goal depends on the rest of the script.
             session.goal = None;

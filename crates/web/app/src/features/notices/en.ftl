@@ -61,6 +61,7 @@ notice-file-too-large = This file is too large. Choose one of at most { $limit }
 notice-file-encoding = { $file } is not UTF-8 text. Save it as UTF-8, or paste its content.
 notice-file-workbook = { $file } is an archive or an office document. Choose a text file, or paste its content.
 notice-unknown-file = { $file } cannot be opened. Choose a recording, or a scenario that ends in .toml.
+notice-script-canceled = The script was canceled before its end.
 notice-too-long = This run is too long for a link. Download its recording instead.
 notice-unsaved = This cluster cannot be saved now: { $reason }
 notice-storage-failed = This cluster cannot be saved now, because the browser’s storage does not respond.

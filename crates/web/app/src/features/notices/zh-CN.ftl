@@ -61,6 +61,7 @@ notice-file-too-large = 文件过大。请选择不超过 { $limit } MB 的文�
 notice-file-encoding = { $file } 不是 UTF-8 文本。请另存为 UTF-8，或直接粘贴内容。
 notice-file-workbook = { $file } 是压缩包或办公文档。请选择文本文件，或直接粘贴内容。
 notice-unknown-file = 无法打开 { $file }。请选择录制文件，或以 .toml 结尾的场景文件。
+notice-script-canceled = 脚本已取消，没有运行完。
 notice-too-long = 这次运行太长，无法放进链接。请改为下载录制。
 notice-unsaved = 此集群目前无法保存：{ $reason }
 notice-storage-failed = 浏览器的存储没有响应，此集群目前无法保存。
