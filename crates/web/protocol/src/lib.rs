@@ -315,7 +315,7 @@ pub enum ReplayResult {
 /// What the player needs to know about a whole run.
 #[derive(Debug, Clone, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Overview {
-    /// Frames that span the run, oldest first.
+    /// Frames that span the run, oldest first. Only the last has operations and a latest action.
     pub frames: Vec<Frame>,
     /// The user's actions, oldest first.
     pub actions: Vec<TimedAction>,

@@ -44,7 +44,7 @@ impl Findings {
     fn take_stages(&mut self, run: StagedRun) -> Recording {
         self.moment = Some(run.start);
         self.overview.stages = run.stages;
-        self.overview.stage_frames = run.frames;
+        self.overview.stage_frames = run.frames.into_iter().map(Frame::with_short_values).collect();
         self.overview.stop = run.stop;
         self.overview.violation = run.violation;
         self.history = run.history;
@@ -321,10 +321,15 @@ fn sample_frames(
     on_progress: OnProgress,
 ) -> Result<Vec<Frame>, ReplayError> {
     let (begin, end) = playback.span();
-    let mut frames = Vec::new();
+    let mut frames: Vec<Frame> = Vec::new();
     for now in sample_times(begin, end) {
         seek(playback, Goal::Time(now))?;
         on_progress(now);
+        // Otherwise each operation, which may have a large value, is repeated in every later frame.
+        if let Some(previous) = frames.last_mut() {
+            previous.operations = Vec::new();
+            previous.latest_action = None;
+        }
         frames.extend(playback.frame(None));
     }
     if !playback.matches_recording() {
@@ -373,5 +378,29 @@ fn to_hashes(end: &SegmentEnd) -> Hashes {
         run: end.run,
         conductor: end.conductor,
         stores: stores.collect(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use types::codec;
+
+    use super::*;
+
+    fn overview_bytes(value_bytes: usize) -> usize {
+        let value = "v".repeat(value_bytes);
+        let script =
+            format!("before = ['campaign S1', 'leads(S1)', 'put x = {value}', 'run 20 s']");
+        let job = ReplayJob::Open(OtherRun::Scenario(script));
+        let result = run_job(&job, &JobRecording::Known, &mut None, |_| {});
+        let Ok(ReplayResult::Overview(overview)) = result else { panic!("{result:?}") };
+        assert_eq!(overview.frames.last().map(|last| last.operations.len()), Some(1));
+        codec::encode(&overview).len()
+    }
+
+    #[test]
+    fn overview_does_not_repeat_a_value_in_each_frame() {
+        let added = overview_bytes(4_000) - overview_bytes(1_000);
+        assert!(added < 20 * 3_000, "{added} bytes");
     }
 }
