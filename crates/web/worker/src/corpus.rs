@@ -241,6 +241,20 @@ fn submissions_keep_their_verdicts() {
 }
 
 #[test]
+fn submission_that_names_its_instructions_counts() {
+    let fragment = include_str!("../../../../tests/corpus/submission-link.txt").trim();
+    let payload = decode_fragment(fragment).expect("no run").expect("invalid link");
+    assert!(payload.starts_with(b"RPfi"));
+    open("submission-link.txt", &payload);
+    let bytes = include_bytes!("../../../../tests/corpus/engine-26/week5.toml").to_vec();
+    let task =
+        Task { file: Some(File { name: "week5.toml".to_owned(), bytes }), ..Task::default() };
+    let submission = Submission { name: String::new(), runs: vec![fragment.to_owned()] };
+    let verdict = PreparedChallenge::open(&task).expect("invalid").check(&submission, &|| false);
+    assert!(matches!(verdict, LinkVerdict::Played(played) if played.ending == Ending::Reached));
+}
+
+#[test]
 fn clusters_keep_their_settings_and_their_past() {
     let bytes = |value: &Value| BASE64_STANDARD.decode(text(&value["Uint8Array"])).expect("bytes");
     for corpus in Corpus::all() {
