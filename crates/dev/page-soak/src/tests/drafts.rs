@@ -1,7 +1,7 @@
 //! Turns the runs of the random user into scripts, and runs those on a changed cluster.
 
 use cluster::Recording;
-use frames::{Frame, action::Action};
+use frames::{Frame, OperationState, action::Action};
 use mutants::RULE_REGISTRIES;
 use protocol::{
     scenario::default_settings,
@@ -109,6 +109,14 @@ fn stage_stops_if_only_its_data_differs() {
         *line = line.replace("put x", "put y");
     }
     assert!(replay(&draft, &[]).is_none());
+}
+
+/// This user acts again just before the reply to the first write arrives.
+#[test]
+fn stage_requires_each_result_that_it_shows() {
+    let stage = &record(3_007, 0).expect("a script").stages[1];
+    let is_open = stage.frame.operations[0].state == OperationState::Open;
+    assert_ne!(is_open, stage.lines.concat().contains("op(1) = done"), "{:?}", stage.lines);
 }
 
 #[test]

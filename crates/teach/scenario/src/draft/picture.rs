@@ -99,6 +99,13 @@ pub(super) fn condition(previous: &Frame, frame: &Frame, uncertain: Uncertain) -
             operands.extend(describe_data(frame, found.region.id, stores));
         }
     }
+    operands.extend(new_results(previous, frame));
+    operands.join(" and ")
+}
+
+/// The conditions for the requests that have ended in `frame`, but not in `previous`.
+pub(super) fn new_results(previous: &Frame, frame: &Frame) -> Vec<String> {
+    let mut operands = Vec::new();
     let is_new = |id| {
         let mut earlier = previous.operations.iter().filter(|earlier| earlier.id == id);
         earlier.all(|earlier| earlier.state == OperationState::Open)
@@ -114,7 +121,7 @@ pub(super) fn condition(previous: &Frame, frame: &Frame, uncertain: Uncertain) -
             operands.push(result);
         }
     }
-    operands.join(" and ")
+    operands
 }
 
 /// The conditions that determine the logs of `stores`.

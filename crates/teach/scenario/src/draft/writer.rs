@@ -9,7 +9,7 @@ use types::{
 };
 
 use super::{
-    picture::{Uncertain, condition, differences},
+    picture::{Uncertain, condition, differences, new_results},
     story::{Chapter, Election},
     trial::Trial,
     ways::{self, REST_MS},
@@ -95,7 +95,7 @@ impl Writer {
             start.hold_elections(chapter);
             let wait = start.condition(chapter, &chapter.end);
             for lines in ways::to_stage(chapter, &wait) {
-                let Some(trial) = start.trial.then(&lines, Some(&chapter.end)) else { continue };
+                let Some(trial) = start.try_stage(lines, &wait, &chapter.end) else { continue };
                 let mut next = start.with(trial);
                 let stage = next.end_stage(chapter);
                 if let Some((end, mut stages)) = next.search(rest, visits) {
@@ -116,6 +116,19 @@ impl Writer {
         ways::past_stage(chapter)
             .iter()
             .find_map(|lines| start.with(start.trial.then(lines, None)?).search(rest, visits))
+    }
+
+    /// Continues with `lines`, if they lead to the picture `seen`, whose condition is `wait`.
+    fn try_stage(&self, mut lines: Vec<String>, wait: &str, seen: &Frame) -> Option<Trial> {
+        let mut trial = self.trial.then(&lines, Some(seen))?;
+        // A request that the user saw open may have ended, and the caption then says so.
+        let results = new_results(seen, &trial.frame());
+        if results.is_empty() {
+            return Some(trial);
+        }
+        *lines.iter_mut().rfind(|line| line.ends_with(wait))? +=
+            &format!(" and {}", results.join(" and "));
+        self.trial.then(&lines, Some(seen))
     }
 
     /// Ends the chapter wherever the time takes it, which may differ from what the user saw.
