@@ -1,6 +1,8 @@
 //! Runs the jobs of the replay worker. This needs no browser, so native tests use it too.
 
 mod challenge;
+#[cfg(test)]
+mod tests;
 
 use std::fmt::Display;
 
@@ -70,12 +72,18 @@ impl Findings {
 fn update_recording(
     recording: &JobRecording,
     playback: &mut Option<Playback>,
+    keeps_position: bool,
 ) -> Result<(), ReplayError> {
     match recording {
         JobRecording::Known => {}
         JobRecording::Other(bytes) => {
             let recording = Recording::decode_any(bytes).map_err(recording_error)?;
-            *playback = Some(Playback::new(recording, RULE_REGISTRIES));
+            let shown = playback.take().and_then(|mut known| known.frame(None));
+            let playback = playback.insert(Playback::new(recording, RULE_REGISTRIES));
+            // The conductor sends a recording again if it has grown much, which the page cannot know.
+            if let Some(Frame { event, now, .. }) = shown.filter(|_| keeps_position) {
+                seek(playback, Goal::Event { event, now: Some(now) })?;
+            }
         }
         JobRecording::Continued { next, chunks } => {
             let known =
@@ -84,6 +92,27 @@ fn update_recording(
         }
     }
     Ok(())
+}
+
+/// Whether `job` starts from the position of an earlier one, or leaves it for a later one.
+const fn keeps_position(job: &ReplayJob) -> bool {
+    use protocol::Goal::{Back, Forward, Search};
+    match job {
+        ReplayJob::Go { to, .. } => matches!(to, Back | Forward | Search(_)),
+        ReplayJob::Replay(_) | ReplayJob::Open(_) => false,
+        _ => !starts_at_end(job),
+    }
+}
+
+const fn starts_at_end(job: &ReplayJob) -> bool {
+    matches!(
+        job,
+        ReplayJob::Follow
+            | ReplayJob::Steps { is_live: true, .. }
+            | ReplayJob::Share { is_live: true }
+            | ReplayJob::Figure { is_live: true, .. }
+            | ReplayJob::OnRealDisks { is_live: true, .. }
+    )
 }
 
 /// Decodes or generates the recording of `run`.
@@ -167,7 +196,7 @@ pub fn run_job(
     playback: &mut Option<Playback>,
     on_progress: OnProgress,
 ) -> Result<ReplayResult, ReplayError> {
-    update_recording(recording, playback)?;
+    update_recording(recording, playback, keeps_position(job))?;
     let mut found = Findings::default();
     if let ReplayJob::Open(run) = job {
         let recording = record_run(run, &mut found, on_progress)?;
@@ -180,12 +209,7 @@ pub fn run_job(
         ReplayJob::Follow => |_| {},
         _ => on_progress,
     });
-    if let ReplayJob::Follow
-    | ReplayJob::Steps { is_live: true, .. }
-    | ReplayJob::Share { is_live: true }
-    | ReplayJob::Figure { is_live: true, .. }
-    | ReplayJob::OnRealDisks { is_live: true, .. } = job
-    {
+    if starts_at_end(job) {
         seek(playback, Goal::End)?;
     }
     Ok(match *job {
@@ -340,6 +364,7 @@ fn sample_frames(
 
 /// Answers a query as a live store or its database would.
 fn answer_query(playback: &Playback, query: Query) -> Result<Answer, QueryError> {
+    let no_position = || QueryError::Disk { reason: no_position_error().to_string() };
     match query {
         Query::Store(store) => {
             let running = playback
@@ -353,15 +378,13 @@ fn answer_query(playback: &Playback, query: Query) -> Result<Answer, QueryError>
             Ok(Answer::Rows(scheduler::rows_view(store, image)))
         }
         Query::Hashes => {
-            let end = playback
-                .hashes()
-                .ok_or_else(|| QueryError::Disk { reason: no_position_error().to_string() })?;
+            let end = playback.hashes().ok_or_else(no_position)?;
             Ok(Answer::Hashes(to_hashes(&end)))
         }
         Query::Recording | Query::Moves => Ok(Answer::Recording(playback.encode_recording())),
         Query::Disks => {
-            let saved = playback.saved_state_and_disks();
-            Ok(Answer::Disks(saved.map(|(_, disks)| disks).unwrap_or_default()))
+            let (_, disks) = playback.saved_state_and_disks().ok_or_else(no_position)?;
+            Ok(Answer::Disks(disks))
         }
     }
 }
@@ -378,29 +401,5 @@ fn to_hashes(end: &SegmentEnd) -> Hashes {
         run: end.run,
         conductor: end.conductor,
         stores: stores.collect(),
-    }
-}
-
-#[cfg(test)]
-mod tests {
-    use types::codec;
-
-    use super::*;
-
-    fn overview_bytes(value_bytes: usize) -> usize {
-        let value = "v".repeat(value_bytes);
-        let script =
-            format!("before = ['campaign S1', 'leads(S1)', 'put x = {value}', 'run 20 s']");
-        let job = ReplayJob::Open(OtherRun::Scenario(script));
-        let result = run_job(&job, &JobRecording::Known, &mut None, |_| {});
-        let Ok(ReplayResult::Overview(overview)) = result else { panic!("{result:?}") };
-        assert_eq!(overview.frames.last().map(|last| last.operations.len()), Some(1));
-        codec::encode(&overview).len()
-    }
-
-    #[test]
-    fn overview_does_not_repeat_a_value_in_each_frame() {
-        let added = overview_bytes(4_000) - overview_bytes(1_000);
-        assert!(added < 20 * 3_000, "{added} bytes");
     }
 }
