@@ -80,7 +80,7 @@ fn update_recording(
             let recording = Recording::decode_any(bytes).map_err(recording_error)?;
             let shown = playback.take().and_then(|mut known| known.frame(None));
             let playback = playback.insert(Playback::new(recording, RULE_REGISTRIES));
-            // The conductor sends a recording again if it has grown much, which the page cannot know.
+            // The page cannot know that the conductor resends a recording that has grown much.
             if let Some(Frame { event, now, .. }) = shown.filter(|_| keeps_position) {
                 seek(playback, Goal::Event { event, now: Some(now) })?;
             }
