@@ -78,5 +78,5 @@ async fn focus_returns_to_make_a_figure_after_cancel() {
     page.hold_replays();
     activate_all(&mut page, &["share-figure", "share-figure-cancel"]).await;
     assert!(!page.has_element(&by("share-figure-cancel")));
-    assert_eq!(browser::focused_element(), Some(page.find(&by("share-figure"))));
+    assert!(page.has_element(&(by("share-figure") + ":focus")));
 }

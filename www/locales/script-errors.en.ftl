@@ -38,6 +38,7 @@ script-error-duration-too-long = { $text } is longer than an hour
 script-error-operation-state = { $text } is not one of open, done, mismatch, unknown, stale, refused
 script-error-unknown-keyword = { $text } is neither an instruction nor a condition
 script-error-uppercase = write { $text } in lowercase
+script-error-full-width = { $text } has full-width punctuation; use ASCII punctuation
 script-error-misplaced = { $text } is an instruction; give it a line of its own, and check its arguments
 script-error-unknown-invariant = unknown invariant { $text }; use the form R7
 script-error-unknown-link-setting = unknown link setting { $text }; see docs/reference/scenarios.md

@@ -56,7 +56,13 @@ pub enum ParseError {
 
 impl ParseError {
     fn message(&self) -> Message {
-        let quoting = |key: Key, text| message!(key, text = texts::quote(text));
+        let quoting = |key, text: &str| {
+            // A Chinese input method types these by default.
+            let is_full_width =
+                text.contains(['（', '）', '，', '；', '：', '＝', '｜', '＞', '＜']);
+            let key = if is_full_width { key!("script-error-full-width") } else { key };
+            Message::new(key).with("text", texts::quote(text))
+        };
         match self {
             Self::Expected(key) => Message::new(*key),
             Self::Form(form) => message!("script-error-expected", form = *form),

@@ -145,7 +145,10 @@ impl PreparedChallenge {
         let name = match (file_name, &start) {
             (Some(name), _) => message!("submissions-start-file", file = name.as_str()),
             (None, Start::New(_)) => message!("submissions-start-new"),
-            (None, Start::Scenario(_)) => message!("submissions-start-script"),
+            (None, Start::Scenario(scenario)) => match &scenario.title {
+                Some(title) => message!("submissions-start-file", file = title),
+                None => message!("submissions-start-script"),
+            },
             (None, _) => message!("submissions-start-run"),
         };
         let scenario = start.scenario();

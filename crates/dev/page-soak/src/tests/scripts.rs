@@ -178,6 +178,14 @@ fn failed_challenge_stays_where_it_failed() {
 }
 
 #[test]
+fn goal_with_a_missing_store_blames_no_host_page() {
+    let browser = drop_file(&CHALLENGE.replace("down(S2)", "down(S9)"));
+    let [notice] = &browser.page.session.notices[..] else { panic!("no notice") };
+    let text = ENGLISH.translate(&describe_page_notice(&notice.what)[0]);
+    assert!(text.starts_with("Check the challenge: ") && text.contains("S9"), "{text}");
+}
+
+#[test]
 fn run_keeps_the_stage_and_the_editor() {
     let mut browser = open("scenario=figure-8");
     browser.send(SidePanelMsg::Open(Tab::Script));

@@ -28,6 +28,14 @@ fn assert_chinese(text: &str, cause: &str) {
 }
 
 #[test]
+fn full_width_punctuation_is_named() {
+    for line in ["leads（S1）", "crash S1，S2", "leads(S1)；down(S2)"] {
+        let Text { en, zh } = error_in(&format!("before = ['{line}']"));
+        assert!(en.contains("full-width") && zh.contains("全角"), "{line}: {en}");
+    }
+}
+
+#[test]
 fn invalid_line_is_explained_in_chinese() {
     for (line, cause) in [
         ("crush S1", r#""crush" 既不是指令"#),

@@ -147,6 +147,17 @@ fn link_with_a_script_is_an_assignment() {
 }
 
 #[test]
+fn challenge_in_a_link_is_named_by_its_title() {
+    let link = scenario::source::describe(&format!("title = 'Week 5'{CHALLENGE}")).link;
+    let task = task_from_embed(&format!("https://your.host/{link}"));
+    let challenge = PreparedChallenge::open(&task).expect("invalid challenge");
+    for lang in [Lang::En, Lang::Zh] {
+        let report = report::build_report(&challenge, Vec::new(), &report::load_locale(lang));
+        assert_eq!(report.challenge, "Week 5");
+    }
+}
+
+#[test]
 fn failed_run_reports_unmet_or_violated_conditions() {
     let idle = expect_played(check_against_default_challenge(&record_student_run(
         CHALLENGE,

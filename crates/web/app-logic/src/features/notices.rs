@@ -57,6 +57,7 @@ pub fn describe_page_notice(notice: &PageNotice) -> Vec<Message> {
         }
         PageNotice::NoMoment(error) => with_reason(key!("notice-no-moment"), &error.to_string()),
         PageNotice::Host(reason) => message!("notice-host", reason),
+        PageNotice::Goal(reason) => message!("notice-goal", reason),
         PageNotice::File(reason) => message!("notice-file", reason),
         PageNotice::PasteTooLarge { max_mb } => {
             message!("notice-paste-too-large", limit = max_mb.to_string())

@@ -39,7 +39,9 @@ impl Model {
                 self.request(ChallengeMsg::Progress(met_conditions));
             }
             FromLesson::Goal(GoalResult::Unreadable(reason)) => {
-                self.page.session.notify(PageNotice::Host(reason));
+                let notice =
+                    if self.session.setup.embed { PageNotice::Host } else { PageNotice::Goal };
+                self.page.session.notify(notice(reason));
             }
             FromLesson::Goal(result) => self.request(ChallengeMsg::Observed(result)),
             FromLesson::File(file) if expects_file => self.on_file_read(Ok(*file)),

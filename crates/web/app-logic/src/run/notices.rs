@@ -47,6 +47,8 @@ pub enum PageNotice {
     Value(SetupError),
     /// A request from the host page was rejected for this reason.
     Host(Text),
+    /// Outside an embed, the challenge's goal has this problem.
+    Goal(Text),
     /// A valid command of the host page has failed, such as a condition that timed out.
     Stopped(Box<protocol::script::ScriptStop>),
     /// The script is too large to fit in a share link.

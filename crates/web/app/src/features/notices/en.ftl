@@ -55,6 +55,7 @@ notice-more-not-repeated = Further actions that were not repeated: { $count }.
 notice-no-recording = This run cannot be shown: { $reason }.
 notice-not-found = No matching event in this part of the run.
 notice-host = The host page sent an invalid request: { $reason }
+notice-goal = Check the challenge: { $reason }
 notice-file = The file cannot be used: { $reason }
 notice-paste-too-large = This text is too long for the field. Paste at most { $limit } MB.
 notice-file-too-large = This file is too large. Choose one of at most { $limit } MB.

@@ -55,6 +55,7 @@ notice-more-not-repeated = 另有 { $count } 个操作未能重新执行。
 notice-no-recording = 无法显示这次运行：{ $reason }。
 notice-not-found = 这段运行中没有发生过。
 notice-host = 宿主页面发送了无效请求：{ $reason }
+notice-goal = 请检查这个挑战：{ $reason }
 notice-file = 无法使用此文件：{ $reason }
 notice-paste-too-large = 文本过长，无法放入此输入框。请粘贴不超过 { $limit } MB 的内容。
 notice-file-too-large = 文件过大。请选择不超过 { $limit } MB 的文件。
