@@ -63,11 +63,15 @@ fn challenge(fixture: &Fixture, attributes: &str) -> String {
 }
 
 /// Returns the link that a student submits after running `lines` in the challenge.
-async fn submit(fixture: &Fixture, page: &Page, element: &str, lines: &[&str]) -> Result<String> {
-    let _site = open_course_page(fixture, page, element).await?;
-    run_lines(page, &[&["speed 1", "same-logs"], lines, &["play"]].concat()).await?;
+async fn submit(fixture: &Fixture, attributes: &str, lines: &[&str]) -> Result<String> {
+    // In the same browser, the challenge would continue with the previous student's moves.
+    let page = open_browser(fixture, (1100, 520)).await?;
+    let _site = open_course_page(fixture, &page, &challenge(fixture, attributes)).await?;
+    run_lines(&page, &[&["speed 1", "same-logs"], lines, &["play"]].concat()).await?;
     tokio::time::sleep(SETTLE_TIME).await;
-    Ok(serde_json::from_value(run_lines(page, &["link"]).await?)?)
+    let link = serde_json::from_value(run_lines(&page, &["link"]).await?)?;
+    page.session.shut_down().await;
+    Ok(link)
 }
 
 #[tokio::test]
@@ -104,17 +108,14 @@ async fn capture_lecture() -> Result<()> {
 async fn capture_submissions() -> Result<()> {
     const PARTITION: &str = "partition S1 S2 | S3 S4 S5";
     run_exclusive(|fixture| async move {
-        let page = open_browser(&fixture, (1100, 520)).await?;
-        // An embed with the same URL would continue with the previous student's moves.
-        let element = |student: &str| challenge(&fixture, &format!(r#"title="{student}""#));
-        let tampered = challenge(&fixture, r#"allow="pause partition campaign""#);
-        let ada = submit(&fixture, &page, &element("Ada"), &[PARTITION, "campaign S4"]).await?;
-        let bob = submit(&fixture, &page, &element("Bob"), &["campaign S2"]).await?;
-        let chen = submit(&fixture, &page, &element("Chen"), &[PARTITION, "campaign S5"]).await?;
+        let ada = submit(&fixture, "", &[PARTITION, "campaign S4"]).await?;
+        let bob = submit(&fixture, "", &["campaign S2"]).await?;
+        let chen = submit(&fixture, "", &[PARTITION, "campaign S5"]).await?;
         let dana: String = ada.chars().take(100).collect();
-        let eve =
-            submit(&fixture, &page, &tampered, &["pause S2", PARTITION, "campaign S4"]).await?;
+        let tampered = r#"allow="pause partition campaign""#;
+        let eve = submit(&fixture, tampered, &["pause S2", PARTITION, "campaign S4"]).await?;
 
+        let page = open_browser(&fixture, (1100, 520)).await?;
         page.session.driver.goto(fixture.server.url("/?view=submissions")).await?;
         let list = format!("Ada\t{ada}\nBob\t{bob}\nChen\t{chen}\nDana\t{dana}\nEve\t{eve}");
         page.paste(&by("list"), &list).await?;
