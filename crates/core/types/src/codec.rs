@@ -44,8 +44,16 @@ pub fn encode<T: Serialize + ?Sized>(value: &T) -> Vec<u8> {
 ///
 /// See [`encode`].
 pub fn encode_into<T: Serialize + ?Sized>(value: &T, bytes: &mut Vec<u8>) {
-    bytes.clear();
-    postcard::serialize_with_flavor(value, VecFlavor(bytes)).expect("failed to encode value");
+    // A vector that grows to the size of a disk needs up to four times that on the way, and
+    // WebAssembly memory never shrinks. So the first pass only measures a large value.
+    for limit in [MAX_UNMEASURED_BYTES, usize::MAX] {
+        bytes.clear();
+        let flavor = VecFlavor { bytes, limit, skipped: 0 };
+        match postcard::serialize_with_flavor(value, flavor).expect("failed to encode value") {
+            0 => return,
+            skipped => bytes.reserve_exact(skipped),
+        }
+    }
 }
 
 /// Calls `f` with the canonical encoding of `value`. Does not allocate for small values.
@@ -64,6 +72,8 @@ pub fn with_encoded<T: Serialize + ?Sized, R>(value: &T, f: impl FnOnce(&[u8]) -
 
 /// The initial capacity for an encoded value.
 const INITIAL_CAPACITY: usize = 64;
+/// The size above which [`encode_into`] measures a value before it allocates.
+const MAX_UNMEASURED_BYTES: usize = 256 << 10;
 /// The size of the stack buffer in [`with_encoded`].
 const STACK_BUFFER_BYTES: usize = 96;
 /// Up to this length, copying byte by byte is faster than `memcpy`. Almost all values that the
@@ -71,16 +81,22 @@ const STACK_BUFFER_BYTES: usize = 96;
 const MAX_BYTEWISE_COPY_LEN: usize = 10;
 
 /// A postcard serialization target (a "flavor") that appends to a vector.
-struct VecFlavor<'a>(&'a mut Vec<u8>);
+struct VecFlavor<'a> {
+    bytes: &'a mut Vec<u8>,
+    /// Strings and byte arrays that would end after this position are only counted.
+    limit: usize,
+    /// Their total length, which is the flavor's output.
+    skipped: usize,
+}
 
 impl Flavor for VecFlavor<'_> {
-    type Output = ();
+    type Output = usize;
     type PushError = Infallible;
     type FinalizeError = Infallible;
 
     #[inline]
     fn try_push(&mut self, byte: u8) -> Result<(), Infallible> {
-        self.0.push(byte);
+        self.bytes.push(byte);
         Ok(())
     }
 
@@ -88,16 +104,18 @@ impl Flavor for VecFlavor<'_> {
     fn try_extend(&mut self, bytes: &[u8]) -> Result<(), Infallible> {
         if bytes.len() <= MAX_BYTEWISE_COPY_LEN {
             for byte in bytes {
-                self.0.push(*byte);
+                self.bytes.push(*byte);
             }
+        } else if self.bytes.len() + bytes.len() <= self.limit {
+            self.bytes.extend_from_slice(bytes);
         } else {
-            self.0.extend_from_slice(bytes);
+            self.skipped += bytes.len();
         }
         Ok(())
     }
 
-    fn finalize(self) -> Result<(), Infallible> {
-        Ok(())
+    fn finalize(self) -> Result<usize, Infallible> {
+        Ok(self.skipped)
     }
 }
 
@@ -230,6 +248,15 @@ mod tests {
             assert_eq!(reused, expected);
             assert!(with_encoded(&value, |bytes| bytes == expected));
         }
+    }
+
+    #[test]
+    fn large_value_is_encoded_without_spare_capacity() {
+        let row = |nth: usize| (nth, "r".repeat(nth * nth % 5_003), "short");
+        let rows: Vec<_> = (0..2_000).map(row).collect();
+        let bytes = encode(&rows);
+        assert!(bytes == postcard::to_vec(&rows).expect("encoding failed"));
+        assert_eq!(bytes.capacity(), bytes.len());
     }
 
     #[test]
