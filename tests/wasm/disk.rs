@@ -4,7 +4,7 @@ use std::{cell::Cell, rc::Rc};
 
 use bytes::Bytes;
 use futures_util::future::join;
-use js_sys::{Function, Reflect};
+use js_sys::{Function, Reflect, Uint8Array};
 use raftstore::{image::MemoryDisk, rows};
 use types::{
     disk::{DISK_VERSION, DiskImage, DiskWrite, Row, RowKey, RowOp, SchedulerKey, Table},
@@ -16,7 +16,7 @@ use types::{
 use wasm_bindgen::JsValue;
 use wasm_bindgen_test::wasm_bindgen_test;
 use worker::{
-    disk::{Database, Disk, DiskError, key_to_js},
+    disk::{Database, Disk, DiskError, key_to_js, row_from_js, value_to_js},
     locks::{self, LockMode},
 };
 
@@ -45,6 +45,17 @@ async fn create_empty_disk(name: &str) -> Disk {
     let disk = Disk::open_or_create(name).await.expect("create database");
     disk.wipe().await.expect("wipe database");
     disk
+}
+
+/// The garbage collector would keep a copy of every loaded disk for many seconds.
+#[wasm_bindgen_test]
+fn decoding_a_row_frees_its_buffer() {
+    let row = rows::encode(data_key(b"k"), &rows::Content::Data(vec![7; 4_096].into()));
+    let value = value_to_js(&row);
+    let bytes = Uint8Array::from(Reflect::get(&value, &"bytes".into()).expect("get bytes"));
+    assert_eq!(bytes.length(), 4_096);
+    assert_eq!(row_from_js(Table::Data, &key_to_js(&row.key), &value).expect("decode row"), row);
+    assert_eq!(bytes.length(), 0);
 }
 
 #[wasm_bindgen_test]

@@ -16,6 +16,7 @@ const value = (nth, length) =>
 const pair = (nth, length) => ({ key: bytes(key(nth)), value: bytes(value(nth, length)) });
 const kilobytes = (name, bytes) => ({ kilobytes: [name, bytes / 1_000] });
 const memory = (name) => ({ memory: name });
+const retained = (name) => ({ retained: name });
 
 /** A step that runs the command line. An argument is a string or a file. */
 async function cli(...args) {
@@ -216,7 +217,8 @@ async function* reloads(reloads) {
   await cluster();
   await writeLargeKeys(1_000);
   await pass(3);
-  yield memory('memory before');
+  // The workload leaves as much garbage as the tab needs, which would hide any growth.
+  yield retained('retained before');
   // The first reload records the disks, which the workload has changed.
   await reload();
   await pass(2);
@@ -226,6 +228,7 @@ async function* reloads(reloads) {
   await execute({ Put: { key: bytes('next'), value: bytes('write') } });
   await pass(8);
   yield memory('memory after');
+  yield retained('retained after');
   const recording = await download(() => chooseSetting('recording'));
   yield kilobytes('recording after', recording.size);
   drop('a.raftrec', recording);

@@ -343,6 +343,7 @@ impl ClusterDb {
         let mut recording = Vec::with_capacity(size);
         for chunk in chunks.values() {
             recording.extend(chunk.to_vec());
+            port::memory::free_buffer(&chunk.buffer());
         }
         Ok(recording)
     }

@@ -6,7 +6,7 @@
 //! the meta table are names. IndexedDB sorts them in the order of [`RowKey`].
 
 use bytes::Bytes;
-use js_sys::{Array, Uint8Array};
+use js_sys::{Array, Reflect, Uint8Array};
 use serde::{Deserialize, Serialize, Serializer, de::DeserializeOwned, ser::SerializeMap};
 use types::{
     disk::{FieldValue, Row, RowKey, RowValue, SchedulerKey, Table},
@@ -162,17 +162,20 @@ impl Serialize for Readable<'_> {
     }
 }
 
-/// Decodes a row from an IndexedDB key and value.
+/// Decodes a row from an IndexedDB key and value, and frees the bytes of the value.
 ///
 /// # Errors
 ///
 /// Returns an error if the key or the value is invalid.
 pub fn row_from_js(table: Table, key: &JsValue, value: &JsValue) -> Result<Row, RowError> {
     let key = key_from_js(table, key).ok_or_else(|| RowError::Key { key: key.clone() })?;
-    match serde_wasm_bindgen::from_value(value.clone()) {
-        Ok(StoredValue { bytes, crc }) => Ok(Row { key, value: RowValue { bytes, crc } }),
-        Err(source) => Err(RowError::Value { key, source }),
+    let StoredValue { bytes, crc } = serde_wasm_bindgen::from_value(value.clone())
+        .map_err(|source| RowError::Value { key: key.clone(), source })?;
+    let original = Reflect::get(value, &BYTES_FIELD.into()).unwrap_or_default();
+    if let Some(original) = original.dyn_ref::<Uint8Array>() {
+        port::memory::free_buffer(&original.buffer());
     }
+    Ok(Row { key, value: RowValue { bytes, crc } })
 }
 
 /// Converts `value` to a JavaScript number. This is exact because all stored numbers are below
