@@ -34,7 +34,7 @@ async fn measure_mean_memory(session: &Session) -> f64 {
 }
 
 /// Returns the memory retained after garbage collection, in MB. Growth indicates a leak.
-pub(crate) async fn measure_retained_memory(session: &Session) -> Result<f64> {
+async fn measure_retained_memory(session: &Session) -> Result<f64> {
     let mut min = f64::MAX;
     for _ in 0..GC_PASSES {
         session.collect_garbage().await?;

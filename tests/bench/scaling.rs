@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 use tests::harness::{Fixture, Hosting, Options, Page, log_line, run_exclusive};
 use tokio::process::Command;
 
-use crate::{Measurement, memory::measure_retained_memory, save_measurements};
+use crate::{Measurement, save_measurements};
 
 const FILES: [(&str, &str); 3] = [
     ("/scaling.html", "<!doctype html><body>"),
@@ -46,8 +46,6 @@ enum Step {
     Unmeasured,
     /// Asks for the page's memory, under this name.
     Memory(String),
-    /// The same after a garbage collection.
-    Retained(String),
     Kilobytes(String, f64),
     /// Asks for the CPU time of the command line with these arguments, among the named files.
     Cli(Vec<String>, Vec<(String, String)>),
@@ -92,7 +90,6 @@ async fn run_case(fixture: &Fixture, case: &str, size: f64) -> Result<Vec<Measur
             }
             Step::Work(name) => (name, page.session.cpu_times().ms_since(&before), "CPU ms"),
             Step::Memory(name) => (name, page.session.page_memory().unwrap_or_default(), "MB"),
-            Step::Retained(name) => (name, measure_retained_memory(&page.session).await?, "MB"),
             Step::Kilobytes(name, value) => (name, value, "KB"),
             Step::Cli(args, files) => (args[0].clone(), run_cli(&args, &files).await?, "CPU ms"),
         };

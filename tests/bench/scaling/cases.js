@@ -7,6 +7,9 @@ import {
   until,
 } from './user.js';
 
+/** Chromium collects an idle worker's garbage within this time. A forced collection misses it. */
+const IDLE_COLLECTION_SECONDS = 30;
+
 const bytes = (text) => [...new TextEncoder().encode(text)];
 const key = (nth) => `k${String(nth).padStart(5, '0')}`;
 /** Text that compresses about as well as a user's. */
@@ -16,7 +19,6 @@ const value = (nth, length) =>
 const pair = (nth, length) => ({ key: bytes(key(nth)), value: bytes(value(nth, length)) });
 const kilobytes = (name, bytes) => ({ kilobytes: [name, bytes / 1_000] });
 const memory = (name) => ({ memory: name });
-const retained = (name) => ({ retained: name });
 
 /** A step that runs the command line. An argument is a string or a file. */
 async function cli(...args) {
@@ -216,9 +218,9 @@ async function writeAndCrash(actions) {
 async function* reloads(reloads) {
   await cluster();
   await writeLargeKeys(1_000);
-  await pass(3);
-  // The workload leaves as much garbage as the tab needs, which would hide any growth.
-  yield retained('retained before');
+  // The workload leaves garbage that doubles the tab's size, and so would hide any growth.
+  await pass(IDLE_COLLECTION_SECONDS);
+  yield memory('memory before');
   // The first reload records the disks, which the workload has changed.
   await reload();
   await pass(2);
@@ -228,7 +230,8 @@ async function* reloads(reloads) {
   await execute({ Put: { key: bytes('next'), value: bytes('write') } });
   await pass(8);
   yield memory('memory after');
-  yield retained('retained after');
+  await pass(IDLE_COLLECTION_SECONDS);
+  yield memory('memory at rest');
   const recording = await download(() => chooseSetting('recording'));
   yield kilobytes('recording after', recording.size);
   drop('a.raftrec', recording);
